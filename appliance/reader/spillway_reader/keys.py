@@ -31,7 +31,8 @@ def _read_key_file(path: Path) -> bytes:
 
 
 def read_recovery_key(path: Path) -> bytes:
-    letters = re.sub(rb"[\s-]", b"", _read_key_file(path)).upper()
+    # Without its byte order mark and zero bytes, a key in UTF-16 is ASCII.
+    letters = re.sub(rb"^(\xef\xbb\xbf|\xff\xfe|\xfe\xff)|[\s\0-]", b"", _read_key_file(path)).upper()
     decoded = base64.b32decode(letters) if re.fullmatch(rb"[A-Z2-7]{56}", letters) else b""
     if hashlib.sha256(decoded[:32]).digest()[:3] != decoded[32:]:
         raise Unreadable(f"{path} holds no recovery key; check its 14 groups of four characters for a typing error")

@@ -31,6 +31,9 @@ import picocli.CommandLine.Option;
         footer = {
                 "%nExamples:", "  spillway key recovery check", "  spillway key recovery rotate"})
 final class RecoveryCommand extends ConsoleCommand {
+    /** A key has 69 characters; this leaves room for any white space around it. */
+    private static final int MAX_PIPED_BYTES = 4096;
+
     @Command(description = {
             "Checks a recovery key. Prompts for the key, or reads it from standard input.",
             "The key itself is not sent to the appliance. Local copies stay until the key is confirmed. Freeing a share"
@@ -86,7 +89,7 @@ final class RecoveryCommand extends ConsoleCommand {
         Optional<Console> terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
         if (terminal.isEmpty()) {
             RecoveryKeyFile.requireStoredApart(Path.of("/dev/stdin"));
-            return parse(new String(System.in.readNBytes(RecoveryKeyFile.MAX_BYTES), StandardCharsets.UTF_8));
+            return parse(new String(System.in.readNBytes(MAX_PIPED_BYTES), StandardCharsets.UTF_8));
         }
         char[] typed = terminal.get().readPassword("Recovery key (it is not shown): ");
         return parse(typed == null ? "" : new String(typed));

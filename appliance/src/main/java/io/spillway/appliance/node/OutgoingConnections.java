@@ -42,7 +42,7 @@ public final class OutgoingConnections {
                                 new String(SmallFile.readBytes(file), StandardCharsets.ISO_8859_1).replace("\0", "")));
             } catch (IOException e) {
                 throw new StartException(
-                        "network.ca-file: " + file + " cannot be read; check the path and its permissions", e);
+                        "network.ca-file: " + file + " cannot be read; check its path, permissions and size", e);
             } catch (IllegalArgumentException e) {
                 throw new StartException("network.ca-file: " + file + ": " + e.getMessage(), e);
             }

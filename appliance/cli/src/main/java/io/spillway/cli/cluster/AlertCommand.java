@@ -1,5 +1,6 @@
 package io.spillway.cli.cluster;
 
+import io.spillway.cluster.api.text.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -12,7 +13,6 @@ import io.spillway.cli.common.ApplianceOptions;
 import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.text.TextTable;
-import io.spillway.cluster.api.text.SmallFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -92,9 +92,9 @@ public final class AlertCommand extends ConsoleCommand {
 
     private String readPassword(Path file) {
         try {
-            return SmallFile.readString(file).strip();
+            return TextFile.read(file, "password file").strip();
         } catch (IOException e) {
-            throw new ParameterException(spec.commandLine(), "--password-file " + file + " cannot be read: " + e, e);
+            throw new ParameterException(spec.commandLine(), "--password-file: " + e.getMessage(), e);
         }
     }
 

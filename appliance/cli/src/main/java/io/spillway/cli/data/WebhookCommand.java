@@ -1,5 +1,6 @@
 package io.spillway.cli.data;
 
+import io.spillway.cluster.api.text.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -14,7 +15,6 @@ import io.spillway.cli.common.ApplianceOptions;
 import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.text.TextTable;
-import io.spillway.cluster.api.text.SmallFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -59,14 +59,14 @@ public final class WebhookCommand extends ConsoleCommand {
 
     private String readToken(Path file) {
         try {
-            String token = SmallFile.readString(file).strip();
+            String token = TextFile.read(file, "token file").strip();
             if (token.isEmpty() || token.contains("\n")) {
                 throw new ParameterException(spec.commandLine(),
                         "--token-file " + file + " has to hold one line, the token");
             }
             return token;
         } catch (IOException e) {
-            throw new ParameterException(spec.commandLine(), "--token-file " + file + " cannot be read: " + e, e);
+            throw new ParameterException(spec.commandLine(), "--token-file: " + e.getMessage(), e);
         }
     }
 

@@ -1,8 +1,7 @@
 package io.spillway.cli.tiering;
 
+import io.spillway.cluster.api.text.TextFile;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -11,9 +10,6 @@ import io.spillway.admin.AdminClient.RefusedException;
 
 /** Reads the file that {@code --recovery-key} names. */
 public final class RecoveryKeyFile {
-    /** A key has 69 characters; this leaves room for any white space around it. */
-    public static final int MAX_BYTES = 4096;
-
     private RecoveryKeyFile() {}
 
     /** Reads a key that is to count as the operator's stored copy. */
@@ -60,15 +56,10 @@ public final class RecoveryKeyFile {
             // The argument may be the key itself, so the message must not quote it.
             throw new RefusedException("--recovery-key must name a file; write the key into a file, and name that");
         }
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] text = in.readNBytes(MAX_BYTES + 1);
-            if (text.length > MAX_BYTES) {
-                throw new RefusedException("--recovery-key " + file
-                        + " is far too large for a recovery key, which has 14 groups of 4 letters; name the right file");
-            }
-            return new String(text, StandardCharsets.UTF_8);
+        try {
+            return TextFile.read(file, "recovery key file");
         } catch (IOException e) {
-            throw new RefusedException("--recovery-key " + file + " cannot be read: " + e);
+            throw new RefusedException(String.valueOf(e.getMessage()));
         }
     }
 }
