@@ -39,7 +39,7 @@ record RunAnswers(PolicyRegistry policies, Clock clock) {
         List<String> problems = problems(report, /* wait= */ false).toList();
         List<String> waitsFor = Stream.concat(problems(report, /* wait= */ true), delays.stream()).toList();
         long abandoned = counts.givenUp().values().stream().mapToLong(Long::longValue).sum();
-        Assessment assessment = JobClaims.DONE.assess(clock.instant())
+        Assessment assessment = (settled == null ? JobClaims.PLANNED : JobClaims.DONE).assess(clock.instant())
                 .require(JobClaims.ENDED, run.problem().isEmpty(), "the run ended early: " + run.problem().orElse(""))
                 .require(JobClaims.ENDED, run.state() == PolicyRunRecord.State.DONE && !Boolean.FALSE.equals(settled),
                         "the run did not finish in time and is still running"

@@ -1,5 +1,6 @@
 package io.spillway.appliance.job;
 
+import io.spillway.tier.run.IntentCounts;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,6 +123,7 @@ final class PolicyRunSource implements JobSource {
                 .addFailures(waits.getOrDefault(false, List.of())).addFindings(waits.getOrDefault(true, List.of()))
                 .addFailures(open ? 0 : countAbandonedMoves(run),
                         "moves that were given up or superseded (spillway object explain shows why)")
+                .addFailures(open ? List.of() : runProgress.describeUndone(run))
                 .withAlternative("to plan no more moves, run: spillway policy pause "
                         + NamespaceName.local(run.policy()));
     }
@@ -130,9 +132,10 @@ final class PolicyRunSource implements JobSource {
         Abandoned known = abandonedCountsByPolicy.get(run.policy());
         if (known == null || !known.run.equals(run)) {
             Optional<PolicyVersion> version = policies.version(run.policy(), run.version());
-            known = new Abandoned(run, version.isEmpty()
-                    ? 0
-                    : runProgress.counts(run, version.get()).failed());
+            IntentCounts counts = run.policy().equals(BucketLifecycles.NAME)
+                    ? runProgress.counts(run, policies.lifecycles())
+                    : version.isEmpty() ? IntentCounts.NONE : runProgress.counts(run, version.get());
+            known = new Abandoned(run, counts.failed());
             abandonedCountsByPolicy.put(run.policy(), known);
         }
         return known.moves;

@@ -1,6 +1,8 @@
 package io.spillway.appliance.command;
 
 import java.io.RandomAccessFile;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -67,13 +69,19 @@ class SafeTargetsTest extends DisasterScenario {
         assertThat(run(4, "policy run safe --wait")).contains("local copies stay", "key recovery check");
         run(4, "policy run safe --at +1d --wait");
         run(4, "policy run " + folder.resolve("safe.yaml") + " --wait");
+        assertThat(run(4, "job wait policy:safe:2")).contains("job show policy:safe:2");
+        assertThat(run(0, "job show policy:safe:2")).contains("local copies stay");
+        assertThat(run(0, "policy run safe")).contains("verdict: the run has planned its moves");
         assertThat(explain()).contains("tier to far: committed");
         assertThat(run("status")).contains("recovery key", "local copies stay");
         Files.write(folder.resolve("share/other"), new byte[100_000]);
         assertThat(run("bucket offload " + folder.resolve("share") + " films --yes --wait --timeout 2s"))
                 .contains("waiting: the recovery key", "key recovery check");
 
-        run(0, "key recovery check --recovery-key " + key);
+        for (Charset saved : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+            run(0, "key recovery check --recovery-key "
+                    + Files.writeString(folder.resolve("from-notepad"), "\ufeff" + Files.readString(key) + "\r\n", saved));
+        }
         run(0, "policy run safe --at +1d --wait");
         assertThat(explain()).contains("tier to far: released");
         await(() -> run("object explain films/other").contains("far"));
@@ -291,7 +299,7 @@ class SafeTargetsTest extends DisasterScenario {
         try (var huge = new RandomAccessFile(other.toFile(), "rw")) {
             huge.setLength(1L << 30);
         }
-        assertThat(run(1, "key recovery check --recovery-key " + other)).contains("far too large");
+        assertThat(run(1, "key recovery check --recovery-key " + other)).contains("is it the right file?");
     }
 
     @Test

@@ -183,7 +183,7 @@ public final class StatusCommand extends ClientCommand {
                         target.target(), waitReason(status, target))));
             }
             if (orZero(target.releasing()) > 0) {
-                text.append(Paragraph.of("%s in %s and still here too, until tier.release-grace is over"
+                text.append(Paragraph.of("%s in %s and still here too, until the grace is over and no alarm holds them"
                         .formatted(count(orZero(target.releasing()), "object"), target.target())));
             }
             if (orZero(target.deadBytes()) > 0) {

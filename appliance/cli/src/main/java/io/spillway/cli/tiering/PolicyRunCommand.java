@@ -1,5 +1,6 @@
 package io.spillway.cli.tiering;
 
+import io.spillway.cluster.api.verdict.Claim;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -76,7 +77,9 @@ public final class PolicyRunCommand extends ClientCommand {
                     answer.printNotice(TargetCommand.keyNotice(target).stripTrailing());
                 }
             }
-            return answer.conclude(dryRun ? CommandClaims.REPORT_COMPLETE : JobClaims.DONE, result.assessment());
+            // A run whose scan has failed or not ended has no moves to wait for.
+            Claim claim = waiting.isRequested() && result.state() == WorkState.DONE ? JobClaims.DONE : JobClaims.PLANNED;
+            return answer.conclude(dryRun ? CommandClaims.REPORT_COMPLETE : claim, result.assessment());
         }
     }
 
