@@ -84,6 +84,18 @@ class SharedTargetLossesTest extends SharedTargetScenario {
         });
     }
 
+    @Test
+    void aPackThatTheSecondaryHasFoundMissingStopsASwitchover() throws Exception {
+        var _ = leading.verify();
+        for (Path pack : files("cold", ".pack.object")) {
+            Files.delete(pack);
+        }
+        assertThat(leading.drill(UNREPLICATED).assessment().holds()).isFalse();
+        secondary.routes().engine().checkTargets();
+
+        assertThatThrownBy(() -> following.promote(false, UNREPLICATED)).hasMessageContaining("--accept lost-objects");
+    }
+
     private RemoteObject packOf(ContainerRef bucket, String key) throws Exception {
         var version = primary.engine().candidates().current(bucket, new ObjectKey(key)).orElseThrow().generation();
         return primary.routes().engine().readability().packs().objects().findByVersion(bucket, version.version())

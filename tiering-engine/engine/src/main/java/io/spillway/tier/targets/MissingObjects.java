@@ -149,7 +149,7 @@ final class MissingObjects {
                 : known.read().plus(UNIDENTIFIED_ALARM_TTL).isAfter(clock.instant())
                         && (pack.isEmpty() || hasVersions(pack.get(), missed));
         AlarmSubject alarm = alarmSubject(missed);
-        Optional<Target> target = targets.find(missed.target());
+        Optional<Target> target = targets.find(missed.target()).or(() -> targets.findReadOnly(missed.target()));
         if (target.isEmpty() || !wanted) {
             missing.remove(missed);
             alarms.clear(alarm);
