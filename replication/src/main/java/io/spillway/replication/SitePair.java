@@ -489,6 +489,17 @@ public final class SitePair implements AutoCloseable {
                         new PeerRootKeys(siteContext).list())));
     }
 
+    /** Returns why the primary may lack what this site's replica of a bucket holds. */
+    public Optional<String> findReplicaRisk(ContainerRef bucket) throws ObjectStoreException {
+        if (siteContext.directory().stream().isReplicaRetained(bucket, ChangeSender.FOLLOWER)) {
+            return Optional.of("the bucket is no longer replicated, so this copy may be the only one");
+        }
+        ReplicationSession current = session;
+        return current != null && current.roles().isPeerReachable()
+                ? Optional.empty()
+                : Optional.of("the primary does not answer, so this copy may be the only one; see: spillway site status");
+    }
+
     private ReplicationSession requireSession() throws IOException {
         ReplicationSession now = session;
         if (now == null && sites.find().isPresent()) {

@@ -1,5 +1,7 @@
 package io.spillway.appliance.protect;
 
+import io.spillway.replication.SitePair;
+import io.spillway.replication.SitePairs;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -46,11 +48,13 @@ public final class ProtectionReport {
     private final PolicyRegistry policies;
     private final Recalls recalls;
     private final ProtectionAssessor assessor;
+    private final Optional<SitePairs> sitePairs;
     private final Clock clock;
     private final boolean isReadOnlyView;
 
     ProtectionReport(TieringEngine engine, PolicyRegistry policies, Recalls recalls, Clock clock,
-            Optional<DataDirectory> directory, AccountKeys keys) {
+            Optional<DataDirectory> directory, AccountKeys keys, Optional<SitePairs> sitePairs) {
+        this.sitePairs = sitePairs;
         this.assessor = new ProtectionAssessor(engine.readability().packs().targets(), policies, keys);
         this.isReadOnlyView = directory.map(DataDirectory::path).filter(ReadOnlyView::isAt).isPresent();
         this.engine = engine;
@@ -127,6 +131,13 @@ public final class ProtectionReport {
         return toAnswer(found.bucket, found.deleted, alarms());
     }
 
+    private Optional<String> findReplicaRisk(ContainerEntry bucket) throws ObjectStoreException {
+        Optional<SitePair> pair = sitePairs.flatMap(pairs -> pairs.find(bucket.account().namespace()));
+        return pair.isPresent()
+                ? pair.get().findReplicaRisk(bucket.ref())
+                : Optional.of("this node does not know the state of the primary");
+    }
+
     private Map<AlarmSubject, String> alarms() {
         return engine.alarms().stream().collect(Collectors.toMap(Alarm::about, Alarm::message, (one, _) -> one));
     }
@@ -146,11 +157,12 @@ public final class ProtectionReport {
             String cause = claim.flatMap(RecoveryClaims.Claim::withdrawn).map("is not confirmed: "::concat)
                     .orElse(alarms.get(ProtectionAlarms.lagSubject(bucket.name())));
             State shown = deleted ? State.DELETED : state(bucket, state, point, cause != null);
+            Optional<String> replicaRisk = shown == State.REPLICA ? findReplicaRisk(bucket) : Optional.empty();
             Assessment assessment = claim
                     .map(restore -> assessor.assess(bucket, restore,
                             Optional.ofNullable(cause).filter(_ -> shown == State.BEHIND), now))
-                    .orElseGet(
-                            () -> ProtectionAssessor.assessWithoutTarget(shown, ProtectionAssessor.STILL_COPYING, now));
+                    .or(() -> replicaRisk.map(risk -> ProtectionAssessor.assessWithoutTarget(State.UNKNOWN, risk, now)))
+                    .orElseGet(() -> ProtectionAssessor.assessWithoutTarget(shown, ProtectionAssessor.STILL_COPYING, now));
             return new ProtectionAnswer(bucket.name().localName(), shown,
                     state.target().map(NamespaceName::local).orElse(null),
                     point.map(time -> time.isAfter(now) ? now : time).orElse(null), cause,

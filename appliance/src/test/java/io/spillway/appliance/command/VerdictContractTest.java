@@ -219,11 +219,19 @@ class VerdictContractTest {
             check(primary, scenes.get("site fail-back"));
             secondary.await("site drill");
 
+            secondary.must("bucket protection files");
+            primary.must("bucket import @/files ended --wait");
+            primary.await("site verify");
+            primary.must("site replicate --end ended --yes");
+            secondary.await("site status --json", status -> status.contains("\"kept\":[\"ended\"]"));
+            assertThat(secondary.run("bucket protection ended").code()).as("a copy that the primary may lack").isEqualTo(4);
+
             secondary.stop();
             primary.must("bucket import @/files files/alone --wait");
             primary.must("key admin create anna --role viewer");
             primary.stop();
             secondary.restart();
+            assertThat(secondary.run("bucket protection files").code()).as("without the primary").isEqualTo(4);
             secondary.must("site promote --lost --yes");
             secondary.must("key admin create anna --role author");
             primary.restart();
