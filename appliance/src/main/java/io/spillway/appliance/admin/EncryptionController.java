@@ -78,10 +78,9 @@ public class EncryptionController {
         }
         Changed<RecoveryPublicKey> confirmed = keyRotation.confirm(half.parse())
                 .orElseThrow(() -> new TierException(
-                        "this is not the newest recovery key of this node. That one was shown by"
-                                + " the last \"spillway key recovery rotate\", or with the first encrypted target. If"
-                                + " it is lost, make"
-                                + " another: spillway key recovery rotate"));
+                        "this is not the current recovery key of this node. That one was shown by the last"
+                                + " \"spillway key recovery rotate\" or with the first encrypted target, or was given to"
+                                + " a later restore. If it is lost, make another: spillway key recovery rotate"));
         return toConfirmedAnswer(confirmed);
     }
 

@@ -176,7 +176,7 @@ public final class NodeRestore {
             AccountKeys own = AccountKeys.open(data, master, random, clock);
             if (kept.recoveryKey().isPresent() && own.recovery().isEmpty()) {
                 // No target had a key for it to open, but the operator relies on it for later ones.
-                own.importRecoveredKeys(kept.recoveryKey().get(), List.of(), Map.of());
+                own.importRecoveredKeys(kept.recoveryKey().get(), List.of(), Map.of(), Optional.of(clock.instant()));
             }
             switch (purpose) {
                 case Purpose.Node _,Purpose.View _ -> {
@@ -319,7 +319,10 @@ public final class NodeRestore {
                 from.abandonOtherBranches(report.reach().fenced(), clock.instant()).forEach(
                         new BackupSchedule(engine.stateStore(), configuration.tier().backupInterval(), clock)::makeDue);
             }
-            targets.keys().importInto(AccountKeys.open(data, master, random, clock));
+            // The operator may take the key of an unfinished rotation for the current one, so a check must settle that.
+            boolean superseded = targets.keys().mayBeSupersededIn(from.target().store(), report.cluster());
+            targets.keys().importInto(AccountKeys.open(data, master, random, clock),
+                    Optional.of(clock.instant()).filter(_ -> !superseded));
             new RestoreLosses(engine.stateStore(), data.resolve(NodeFolders.DIRECTORY)).publish();
             PackCheck packs = targets.packCheck(report.reach(), data);
             if (purpose instanceof Purpose.Rehearsal) {

@@ -44,12 +44,16 @@ class SafeTargetsTest extends DisasterScenario {
 
     @BeforeEach
     void serve() throws Exception {
+        start();
+        Files.write(Files.createDirectory(folder.resolve("share")).resolve("film"), new byte[100_000]);
+    }
+
+    private void start() throws Exception {
         InstantSource time = () -> Instant.now().plus(later);
         node = Appliance.start(
                 new Configuration.Builder().dataDirectory(folder.resolve("data").toString()).s3("127.0.0.1:0")
                         .adminAddress("127.0.0.1:0").set("tier.release-grace=10m").set("tier.interval=200ms").build(),
                 "test", Map.of(), time.withZone(ZoneOffset.UTC), Optional.empty());
-        Files.write(Files.createDirectory(folder.resolve("share")).resolve("film"), new byte[100_000]);
     }
 
     @AfterEach
@@ -347,6 +351,22 @@ class SafeTargetsTest extends DisasterScenario {
         }
 
         assertThat(run(4, "policy run s3-lifecycle --at +3d --wait --timeout 1m")).contains("1 move was abandoned");
+    }
+
+    @Test
+    void aRestoreWithTheKeyBeforeAnUnfinishedRotationAsksWhichKeyIsKept() throws Exception {
+        Path key = folder.resolve("key");
+        importFilm();
+        add("far", "--save-key " + key);
+        run(0, "backup create --to far");
+        run(0, "key recovery rotate --yes");
+        node.close();
+        Files.move(folder.resolve("data"), folder.resolve("lost"));
+        run("backup restore --yes --from far --type directory --path " + folder.resolve("far") + " --recovery-key " + key);
+        start();
+
+        assertThat(run("status")).contains("key recovery check");
+        run(0, "key recovery check --recovery-key " + key);
     }
 
     private S3Client s3() throws Exception {

@@ -687,12 +687,11 @@ public final class AccountKeys {
 
     /** Imports the keys that a recovery key has unwrapped, and marks that recovery key as confirmed. */
     public synchronized void importRecoveredKeys(RecoveryKey key, Collection<String> shredded,
-            Map<EncryptionKey, String> owners)
-            throws IOException {
+            Map<EncryptionKey, String> owners, Optional<Instant> confirmed) throws IOException {
         RecoveryPublicKey current = key.publicHalf();
         makeFolder();
         if (RecoveryKey.derivedFrom(master).stream().noneMatch(derived -> derived.publicHalf().equals(current))) {
-            saveRecoveryKey(key, Optional.of(clock.instant()));
+            saveRecoveryKey(key, confirmed);
         }
         for (String id : shredded) {
             PrivateFile.write(folder.resolve(id + SecretFiles.TOMBSTONE_SUFFIX), "");

@@ -1,5 +1,7 @@
 package io.spillway.tiering.keys;
 
+import java.time.Instant;
+import java.util.Comparator;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -177,9 +179,22 @@ public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String
         return owners.keySet().stream().filter(key -> key.id().equals(id)).findFirst();
     }
 
-    public void importInto(AccountKeys keys) throws IOException {
+    /** Whether the key file that the cluster wrote last may be for another recovery key than this one. */
+    public boolean mayBeSupersededIn(CloudReader target, ClusterId cluster) {
+        try {
+            return key.isPresent() && target.listAll(WrappedKey.folder(cluster), PAGE_SIZE).stream()
+                    .filter(Listing.Stored.class::isInstance).map(Listing.Stored.class::cast)
+                    .max(Comparator.comparing(Listing.Stored::modified))
+                    .filter(newest -> !newest.key().value().endsWith(key.get().publicHalf().fingerprint())).isPresent();
+        } catch (CloudException _) {
+            return true;
+        }
+    }
+
+    /** @param confirmed when the recovery key counts as checked; empty if the operator has yet to check it */
+    public void importInto(AccountKeys keys, Optional<Instant> confirmed) throws IOException {
         if (key().isPresent()) {
-            keys.importRecoveredKeys(key().get(), destroyed(), owners());
+            keys.importRecoveredKeys(key().get(), destroyed(), owners(), confirmed);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.spillway.tiering.keys;
 
+import java.time.Instant;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -289,7 +290,7 @@ class AccountKeysTest {
                 new InMemoryUploadJournal());
 
         MasterKey master = MasterKey.load(again.resolve("master.key"), true, MasterKeySource.LOCAL, new SecureRandom());
-        recover(recovery).importInto(AccountKeys.open(again, master, new SecureRandom(), Clock.systemUTC()));
+        recover(recovery).importInto(AccountKeys.open(again, master, new SecureRandom(), Clock.systemUTC()), Optional.of(Instant.now()));
         AccountKeys restored = AccountKeys.open(again, master, new SecureRandom(), Clock.systemUTC());
         new TargetKeys(restored, away, OURS, CLUSTER, "away", Encryption.ON, TargetKeys.Location.OFF_SITE)
                 .syncAllKeys();
