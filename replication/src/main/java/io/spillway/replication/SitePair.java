@@ -497,7 +497,8 @@ public final class SitePair implements AutoCloseable {
         ReplicationSession current = session;
         return current != null && current.roles().isPeerReachable()
                 ? Optional.empty()
-                : Optional.of("the primary does not answer, so this copy may be the only one; see: spillway site status");
+                : Optional
+                        .of("the primary does not answer, so this copy may be the only one; see: spillway site status");
     }
 
     private ReplicationSession requireSession() throws IOException {

@@ -1,6 +1,5 @@
 package io.spillway.appliance.job;
 
-import io.spillway.tier.run.IntentCounts;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +20,7 @@ import io.spillway.cluster.api.text.Plural;
 import io.spillway.line.meter.TransferId;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.run.IntentCounts;
 import io.spillway.tiering.activity.TransferActivity;
 import io.spillway.tiering.policy.BucketLifecycles;
 import io.spillway.tiering.policy.PolicyRegistry;

@@ -1,7 +1,5 @@
 package io.spillway.appliance.protect;
 
-import io.spillway.replication.SitePair;
-import io.spillway.replication.SitePairs;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -30,6 +28,8 @@ import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.verdict.Assessment;
 import io.spillway.cluster.datadirectory.DataDirectory;
 import io.spillway.keys.AccountKeys;
+import io.spillway.replication.SitePair;
+import io.spillway.replication.SitePairs;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.evidence.RecoveryClaims;
 import io.spillway.tier.protect.ProtectionAlarms;
@@ -162,7 +162,8 @@ public final class ProtectionReport {
                     .map(restore -> assessor.assess(bucket, restore,
                             Optional.ofNullable(cause).filter(_ -> shown == State.BEHIND), now))
                     .or(() -> replicaRisk.map(risk -> ProtectionAssessor.assessWithoutTarget(State.UNKNOWN, risk, now)))
-                    .orElseGet(() -> ProtectionAssessor.assessWithoutTarget(shown, ProtectionAssessor.STILL_COPYING, now));
+                    .orElseGet(
+                            () -> ProtectionAssessor.assessWithoutTarget(shown, ProtectionAssessor.STILL_COPYING, now));
             return new ProtectionAnswer(bucket.name().localName(), shown,
                     state.target().map(NamespaceName::local).orElse(null),
                     point.map(time -> time.isAfter(now) ? now : time).orElse(null), cause,

@@ -84,7 +84,8 @@ class SafeTargetsTest extends DisasterScenario {
 
         for (Charset saved : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
             run(0, "key recovery check --recovery-key "
-                    + Files.writeString(folder.resolve("from-notepad"), "\ufeff" + Files.readString(key) + "\r\n", saved));
+                    + Files.writeString(folder.resolve("from-notepad"), "\ufeff" + Files.readString(key) + "\r\n",
+                            saved));
         }
         run(0, "policy run safe --at +1d --wait");
         assertThat(explain()).contains("tier to far: released");
@@ -362,7 +363,8 @@ class SafeTargetsTest extends DisasterScenario {
         run(0, "key recovery rotate --yes");
         node.close();
         Files.move(folder.resolve("data"), folder.resolve("lost"));
-        run("backup restore --yes --from far --type directory --path " + folder.resolve("far") + " --recovery-key " + key);
+        run("backup restore --yes --from far --type directory --path " + folder.resolve("far") + " --recovery-key "
+                + key);
         start();
 
         assertThat(run("status")).contains("key recovery check");

@@ -224,7 +224,8 @@ class VerdictContractTest {
             primary.await("site verify");
             primary.must("site replicate --end ended --yes");
             secondary.await("site status --json", status -> status.contains("\"kept\":[\"ended\"]"));
-            assertThat(secondary.run("bucket protection ended").code()).as("a copy that the primary may lack").isEqualTo(4);
+            assertThat(secondary.run("bucket protection ended").code()).as("a copy that the primary may lack")
+                    .isEqualTo(4);
 
             secondary.stop();
             primary.must("bucket import @/files files/alone --wait");

@@ -102,7 +102,8 @@ final class Enforcement {
         for (Template resource : written.values()) {
             resource.variables().filter(key -> !isRead(key, statement)).forEach(key -> reportKey(statement, key));
             if (!ResourceArns.correct(resource.toString()).equals(resource.toString())) {
-                report(statement, "nothing can have the ARN " + resource + "; that of a bucket begins with arn:aws:s3:::");
+                report(statement,
+                        "nothing can have the ARN " + resource + "; that of a bucket begins with arn:aws:s3:::");
             }
             meant.add(resource.widened(key -> !isRead(key, statement), ResourceArns::correct));
         }

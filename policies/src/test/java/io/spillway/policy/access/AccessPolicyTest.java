@@ -155,15 +155,17 @@ class AccessPolicyTest {
 
     @Test
     void whatSpillwayMerelyLacksIsNoFault() throws Exception {
-        assertThat(identity("""
-                {'Effect':'Allow','Action':['s3:GetObjects','admin:*'],'Resource':'*'},
-                {'Effect':'Deny','Action':['iam:PassRole','s3:PutAccountPublicAccessBlock','sns:*'],'Resource':'*'},
-                {'Effect':'Deny','Action':['s3express:*','ec2:*','aws-portal:*','admin:*'],'Resource':'*'},
-                {'Effect':'Deny','Action':'*','Resource':['arn:*:s3:*:*:a','arn:aws:kms:*:1:key/a','arn:aws:iam::a:user/b']},
-                {'Effect':'Deny','Action':'s3:*','Resource':['arn:aws:s3:us-east-1:1:accesspoint/a','arn:aws:s3:::a/b:c']},
-                {'Effect':'Deny','Action':'kms:*','Resource':'*','Condition':{'Null':{'kms:ViaService':'true'}}},
-                {'Effect':'Deny','Action':'s3:*','Resource':'*','Condition':{'StringEquals':{'id.example:sub':'a'}}}
-                """).faults()).isEmpty();
+        assertThat(identity(
+                """
+                        {'Effect':'Allow','Action':['s3:GetObjects','admin:*'],'Resource':'*'},
+                        {'Effect':'Deny','Action':['iam:PassRole','s3:PutAccountPublicAccessBlock','sns:*'],'Resource':'*'},
+                        {'Effect':'Deny','Action':['s3express:*','ec2:*','aws-portal:*','admin:*'],'Resource':'*'},
+                        {'Effect':'Deny','Action':'*','Resource':['arn:*:s3:*:*:a','arn:aws:kms:*:1:key/a','arn:aws:iam::a:user/b']},
+                        {'Effect':'Deny','Action':'s3:*','Resource':['arn:aws:s3:us-east-1:1:accesspoint/a','arn:aws:s3:::a/b:c']},
+                        {'Effect':'Deny','Action':'kms:*','Resource':'*','Condition':{'Null':{'kms:ViaService':'true'}}},
+                        {'Effect':'Deny','Action':'s3:*','Resource':'*','Condition':{'StringEquals':{'id.example:sub':'a'}}}
+                        """)
+                .faults()).isEmpty();
     }
 
     @ParameterizedTest

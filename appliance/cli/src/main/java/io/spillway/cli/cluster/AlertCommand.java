@@ -1,6 +1,5 @@
 package io.spillway.cli.cluster;
 
-import io.spillway.cluster.api.text.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -13,6 +12,7 @@ import io.spillway.cli.common.ApplianceOptions;
 import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.text.TextTable;
+import io.spillway.cluster.api.text.TextFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -385,8 +385,10 @@ public final class SiteCommand extends ConsoleCommand {
             String warning = "Replication will end, and this site will accept writes independently."
                     + " Policies from the other site are paused if they govern read-only copies here, or if this is"
                     + " the secondary." + rootKeyWarning(site) + soleCopyWarning(site)
-                    + (site.left() == 0 ? "" : " Divergent writes are unresolved. Afterwards only the former primary has"
-                            + " them; see them there with: spillway site divergent list");
+                    + (site.left() == 0
+                            ? ""
+                            : " Divergent writes are unresolved. Afterwards only the former primary has"
+                                    + " them; see them there with: spillway site divergent list");
             if (confirmation.isGiven()) {
                 out().println(Paragraph.wrapLongLines(warning));
                 out().flush();

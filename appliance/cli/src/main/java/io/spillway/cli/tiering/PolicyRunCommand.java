@@ -1,6 +1,5 @@
 package io.spillway.cli.tiering;
 
-import io.spillway.cluster.api.verdict.Claim;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -29,6 +28,7 @@ import io.spillway.cli.text.Paragraph;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.verdict.Claim;
 import io.spillway.cluster.api.verdict.CommandClaims;
 import io.spillway.cluster.api.verdict.JobClaims;
 import picocli.CommandLine.Command;
@@ -78,7 +78,9 @@ public final class PolicyRunCommand extends ClientCommand {
                 }
             }
             // A run whose scan has failed or not ended has no moves to wait for.
-            Claim claim = waiting.isRequested() && result.state() == WorkState.DONE ? JobClaims.DONE : JobClaims.PLANNED;
+            Claim claim = waiting.isRequested() && result.state() == WorkState.DONE
+                    ? JobClaims.DONE
+                    : JobClaims.PLANNED;
             return answer.conclude(dryRun ? CommandClaims.REPORT_COMPLETE : claim, result.assessment());
         }
     }

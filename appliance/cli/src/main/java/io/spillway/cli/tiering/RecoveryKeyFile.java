@@ -1,12 +1,12 @@
 package io.spillway.cli.tiering;
 
-import io.spillway.cluster.api.text.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
 import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.cluster.api.text.TextFile;
 
 /** Reads the file that {@code --recovery-key} names. */
 public final class RecoveryKeyFile {

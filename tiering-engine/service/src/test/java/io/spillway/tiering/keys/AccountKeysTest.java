@@ -1,6 +1,5 @@
 package io.spillway.tiering.keys;
 
-import java.time.Instant;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -8,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -290,7 +290,8 @@ class AccountKeysTest {
                 new InMemoryUploadJournal());
 
         MasterKey master = MasterKey.load(again.resolve("master.key"), true, MasterKeySource.LOCAL, new SecureRandom());
-        recover(recovery).importInto(AccountKeys.open(again, master, new SecureRandom(), Clock.systemUTC()), Optional.of(Instant.now()));
+        recover(recovery).importInto(AccountKeys.open(again, master, new SecureRandom(), Clock.systemUTC()),
+                Optional.of(Instant.now()));
         AccountKeys restored = AccountKeys.open(again, master, new SecureRandom(), Clock.systemUTC());
         new TargetKeys(restored, away, OURS, CLUSTER, "away", Encryption.ON, TargetKeys.Location.OFF_SITE)
                 .syncAllKeys();

@@ -11,7 +11,8 @@ public final class JobClaims {
     public static final Check COMPLETE = Check.of("complete", "none of the work is left undone");
     public static final Claim DONE = Claim.of("job-done", "the job is done", "the job is incomplete", ENDED, COMPLETE);
     /** For a policy run whose moves nobody has waited for. */
-    public static final Claim PLANNED = Claim.of("run-planned", "the run has planned its moves", "the run is incomplete",
+    public static final Claim PLANNED = Claim.of("run-planned", "the run has planned its moves",
+            "the run is incomplete",
             ENDED, COMPLETE);
     /** For work on objects that an operator has selected, where a typing error selects none. */
     public static final Claim SELECTION_DONE = Claim.of("selection-done", "all selected objects are done",
