@@ -7,7 +7,7 @@ import io.spillway.policy.forecast.TrafficLog.Purpose;
 
 /** The health checks, listings and audits of one target in a replay. */
 record AuditModel(SimulatedScheduler agenda, TrafficLog log, Conditions.Upkeep settings, PackModel packs,
-        Destination target) {
+        BackupModel backups, Destination target) {
     static final int PAGE_SIZE = 1000;
     private static final Duration DAY = Duration.ofDays(1);
     private static final double MAX_LISTINGS_PER_DAY = 144;
@@ -23,8 +23,8 @@ record AuditModel(SimulatedScheduler agenda, TrafficLog log, Conditions.Upkeep s
     }
 
     /** A protecting target is checked hourly: its owner, and listings of open uploads, backups, settings and keys. */
-    void startBackupChecks(int backups) {
-        Traffic daily = Traffic.metadataRequests((settings.heartbeat().isPresent() ? 5 : 4) + Math.floorDiv(backups,
+    void startBackupChecks() {
+        Traffic daily = Traffic.metadataRequests((settings.heartbeat().isPresent() ? 5 : 4) + Math.floorDiv(backups.files(),
                 PAGE_SIZE), 1)
                 .times((double) DAY.dividedBy(settings.checkEvery()));
         log.add(target.name(), Purpose.AUDITS, agenda.now(), daily);
@@ -76,8 +76,9 @@ record AuditModel(SimulatedScheduler agenda, TrafficLog log, Conditions.Upkeep s
      * read.
      */
     private void audit(double times) {
-        // An audit checks the backups too.
-        log.add(target.name(), Purpose.AUDITS, agenda.now(), Traffic.metadataRequests(4, 1).times(times));
+        // An audit reads the backups too.
+        log.add(target.name(), Purpose.AUDITS, agenda.now(),
+                Traffic.metadataRequests(4, 1).plus(backups.readingNewest(target.name())).times(times));
         List<PackModel.Pack> all = packs.livePacksIn(target.name()).toList();
         double pages = pages();
         double left = settings.auditRequests()

@@ -1,5 +1,6 @@
 package io.spillway.policy.forecast;
 
+import java.util.stream.Stream;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -122,6 +123,15 @@ final class BackupModel {
     /** How many backups a target keeps of all buckets. */
     int files() {
         return buckets.size() * DAILY_BACKUPS_KEPT;
+    }
+
+    /** Returns the traffic of downloading the newest full backup of each bucket and of the settings. */
+    Traffic readingNewest(String target) {
+        return Stream.concat(buckets.values().stream().flatMap(bucket -> Stream.ofNullable(bucket.folders.get(target))),
+                Stream.ofNullable(settings.get(target)))
+                .filter(folder -> !folder.copies.isEmpty())
+                .map(folder -> Traffic.reading(2, folder.copies.getLast().bytes))
+                .reduce(Traffic.NONE, Traffic::plus);
     }
 
     private void round(Bucket bucket, String target) {

@@ -111,10 +111,10 @@ public final class Replay {
         Stream<String> holding = cohorts.stream().flatMap(cohort -> cohort.share.stream())
                 .flatMap(share -> Destination.members(share.target()).stream());
         conditions.upkeep().ifPresent(upkeep -> Stream.concat(policy.targets(), holding).distinct().forEach(target -> {
-            var audits = new AuditModel(agenda, log, upkeep, packs, destinations.apply(target));
+            var audits = new AuditModel(agenda, log, upkeep, packs, backups, destinations.apply(target));
             audits.start();
             if (policy.protect().target().equals(Optional.of(target))) {
-                audits.startBackupChecks(backups.files());
+                audits.startBackupChecks();
                 audits.startTimelineChecks(policy.protect().every());
             }
             agenda.scheduleEvery(upkeep.backupEvery(), times -> backups.runScheduledBackup(target, times));
