@@ -42,7 +42,7 @@ class ApplianceTest {
                     "calls of the peer site", "S3 port", "bucket reports", "function triggers", "function runtime",
                     "metrics", "statistics", "lag history",
                     "site replication",
-                    "imports and exports", "free-source jobs", "alerts", "webhooks", "rollbacks", "evacuations",
+                    "imports and exports", "free-source jobs", "alerts", "stored alarms", "webhooks", "rollbacks", "evacuations",
                     "backup scheduler",
                     "insights", "cost estimates",
                     "policy plans", "policy promises",

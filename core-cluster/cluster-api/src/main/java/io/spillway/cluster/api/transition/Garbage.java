@@ -31,7 +31,7 @@ public interface Garbage {
             throws ObjectStoreException;
 
     /** Returns false while a restored site is still paired: it does not know which packs its peer points to. */
-    boolean mayDeleteRemotely(ContainerRef container);
+    boolean mayDeleteRemotely(ContainerRef container) throws ObjectStoreException;
 
     /**
      * Removes the notes about packs that other versions still use, and returns the rest. The caller deletes their data,
