@@ -133,7 +133,7 @@ class DirectImportIT {
         Operator restored = new Operator(out.resolve("restored"));
         CommandProcess restore = restored.run("restore", "--from", "safe", "--type", "directory", "--path",
                 home.resolve("safe"), "--master-key", launch.data().resolve("master.key"), "--recovery-key",
-                SuppliedKey.FILE, "--yes");
+                SuppliedKey.FILE, "--trust-plain-backups", "--yes");
         assertThat(restore.code()).as(restore.out() + restore.err()).isEqualTo(4);
         try (RunningAppliance _ = EmbeddedAppliance.start(Launch.on(restored.data()))) {
             // The backup holds the unfinished job, whose comparison now finds what the lost disks held.
