@@ -24,8 +24,9 @@ record AuditModel(SimulatedScheduler agenda, TrafficLog log, Conditions.Upkeep s
 
     /** A protecting target is checked hourly: its owner, and listings of open uploads, backups, settings and keys. */
     void startBackupChecks() {
-        Traffic daily = Traffic.metadataRequests((settings.heartbeat().isPresent() ? 5 : 4) + Math.floorDiv(backups.files(),
-                PAGE_SIZE), 1)
+        Traffic daily = Traffic
+                .metadataRequests((settings.heartbeat().isPresent() ? 5 : 4) + Math.floorDiv(backups.files(),
+                        PAGE_SIZE), 1)
                 .times((double) DAY.dividedBy(settings.checkEvery()));
         log.add(target.name(), Purpose.AUDITS, agenda.now(), daily);
         agenda.scheduleEvery(DAY, _ -> log.add(target.name(), Purpose.AUDITS, agenda.now(), daily));

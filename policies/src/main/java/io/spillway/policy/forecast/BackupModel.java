@@ -1,6 +1,5 @@
 package io.spillway.policy.forecast;
 
-import java.util.stream.Stream;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -15,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 import io.spillway.policy.Policy;
 import io.spillway.policy.Rule;

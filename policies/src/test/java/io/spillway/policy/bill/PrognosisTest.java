@@ -100,7 +100,7 @@ class PrognosisTest {
         assertThat(finish(MOVE, 1024, capped)).isEqualTo("2026-01-12T00:00:00Z");
     }
 
-    /** Each day has 288 health checks, 144 listings of six requests, and a backup of seven. */
+    /** Each day has 288 health checks, 144 listings of six requests, and a backup of seven. Each audit reads two backups. */
     @Test
     void anIdleTargetHasUpkeepAndTheBillSaysWhy() {
         Duration week = Duration.ofDays(7);
@@ -110,7 +110,7 @@ class PrognosisTest {
                         Duration.ofDays(1), Duration.ofMinutes(5), month, 100_000, 0, 0, Optional.empty(),
                         Duration.ofHours(1))));
 
-        assertThat(bill.total().requests()).isCloseTo(365L * (288 + 144 * 6 + 7), Offset.offset(100L));
+        assertThat(bill.total().requests()).isCloseTo(365L * (288 + 144 * 6 + 7) + 12 * 2 * 2, Offset.offset(100L));
         assertThat(caveats(bill)).contains("even while all buckets are idle");
     }
 
