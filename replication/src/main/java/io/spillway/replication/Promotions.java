@@ -32,7 +32,7 @@ record Promotions(SiteRoles roles, SiteAssessor assessor, SettingsSync settings,
         Site before = roles.site();
         List<String> lost = assessor.findLostObjects(before);
         List<SettingDifference> differences = settings.differences();
-        // Without the primary, the switchover fails with advice on --lost, which needs no acceptance.
+        // If the primary is unreachable, skip this check: the switchover then fails and suggests --lost.
         if (roles.isPeerReachable()) {
             assessor.requireNoLoss(before, differences, lost, accepted);
         }

@@ -143,7 +143,7 @@ public final class ExpiredCommand extends ConsoleCommand {
         return answer.concludeQuietly(CommandClaims.SELECTION_CHANGED, whole.assessment());
     }
 
-    /** A page in which the selection matches nothing counts only if all pages are like that. */
+    /** Combines the verdicts of all pages. The selection is empty only if it has matched nothing on every page. */
     private static AssessmentAnswer joinPages(List<Assessment> pages) {
         return AssessmentAnswer
                 .of(pages.stream().filter(page -> !(page.result(JobClaims.SCOPE) instanceof Result.Failed))

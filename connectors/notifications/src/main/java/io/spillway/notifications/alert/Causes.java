@@ -101,7 +101,7 @@ final class Causes {
     }
 
     List<String> resolved(Set<String> reported) {
-        // A silent node may still have them.
+        // While a node does not report its alarms, any alarm may still hold there, so none is resolved.
         return seen.values().stream().anyMatch(cause -> cause.alarm().alarm().kind() == AlarmKind.ALARMS_UNKNOWN)
                 ? List.of()
                 : reported.stream().filter(ended::contains).sorted().toList();

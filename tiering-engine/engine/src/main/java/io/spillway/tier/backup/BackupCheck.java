@@ -332,7 +332,7 @@ public final class BackupCheck implements AutoCloseable {
                 saveVerdict(target, before.followedBy(begun, damaged, fault + ", and are being replaced", skipped));
             }
             List<Listing.Item> listedKeys = listKeys(target);
-            // A restored node wraps its keys again, so only those count that this process has verified.
+            // A key file counts as replaced only if this process has verified it before: a restore rewrites them all.
             Set<CloudKey> knownKeys = keys.stream().flatMap(List::stream).map(Listing.Item::key)
                     .collect(Collectors.toSet());
             if (deep.test(KEYS_FOLDER) || !keys.equals(Optional.of(listedKeys))) {
