@@ -30,7 +30,7 @@ record RemoteRestore(ClusterId cluster, boolean readOnly, RestoreOrder order) {
     private static final Set<String> FORWARDED_OPTIONS = Set.of("--from", "--type", "--bucket", "--prefix",
             "--endpoint",
             "--region", "--proxy", "--class", "--encryption", "--compression", "--pack-size", "--pack-objects",
-            "--layout", "--without-recovery-key", "--trust-plain-backups", "--read-only", "--as-of");
+            "--layout", "--without-recovery-key", "--trust-plain-backups", "--read-only", "--as-of", "--buckets");
 
     /** @param words the arguments of {@code backup restore} */
     static RemoteRestore of(List<String> words)

@@ -35,6 +35,7 @@ import io.spillway.cli.tiering.TargetOptions;
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.restore.RebuildResult;
 import io.spillway.cluster.api.text.DataSize;
@@ -134,6 +135,11 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                     + MomentConverter.FORMATS_HELP + " (default: the newest).")
     private Optional<Instant> asOf = Optional.empty();
 
+    @Option(names = "--buckets", paramLabel = "NAME", split = ",",
+            description = "With --read-only or --rehearse: only these buckets. Otherwise they come first, and all"
+                    + " others follow.")
+    private List<String> buckets = new ArrayList<>();
+
     @Spec
     private CommandSpec command = CommandSpec.create();
 
@@ -146,6 +152,7 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         NodeRestore.Purpose purpose = purpose();
+        List<ContainerName> wanted = bucketNames();
         Optional<RecoveryKey> recovery = recoveryKey.isPresent()
                 ? Optional.of(RecoveryCommand.read(recoveryKey.get()))
                 : Optional.empty();
@@ -173,11 +180,12 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
             String moved;
             try (RestoreWatch watch = new RestoreWatch(name, err());
                     VaultConnection vault = VaultConnection.open(configuration.encryption())) {
-                restored = new NodeRestore(configuration, vault.masterKeys(), watch, Clock.systemUTC()).run(from,
-                        new NodeRestore.SuppliedKeys(masterKey, recovery, formerKeys,
-                                withoutRecoveryKey ? MissingKeyPolicy.ACCEPTED : MissingKeyPolicy.REFUSED,
-                                trustPlainBackups ? PlainBackups.TRUSTED : PlainBackups.REFUSED),
-                        purpose);
+                restored = new NodeRestore(configuration, vault.masterKeys(), watch, Clock.systemUTC())
+                        .withBuckets(wanted).run(from,
+                                new NodeRestore.SuppliedKeys(masterKey, recovery, formerKeys,
+                                        withoutRecoveryKey ? MissingKeyPolicy.ACCEPTED : MissingKeyPolicy.REFUSED,
+                                        trustPlainBackups ? PlainBackups.TRUSTED : PlainBackups.REFUSED),
+                                purpose);
                 moved = watch.summary();
             }
             Assessment assessment = new RestoreAssessor(restored, Instant.now())
@@ -192,6 +200,7 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
     /** Reads the target, tries the recovery key, and returns the cluster that would be restored. Changes nothing. */
     ClusterId check() throws RefusedException, CredentialsException, TierException, IOException {
         var _ = purpose();
+        var _ = bucketNames();
         try (RestoreSource from = RestoreSource.open(describe(name, target),
                 new TargetProviders(Path.of("").toAbsolutePath(), List.of()))) {
             if (formerOwner.isEmpty()) {
@@ -206,6 +215,18 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
             }
             return from.cluster();
         }
+    }
+
+    private List<ContainerName> bucketNames() {
+        try {
+            return buckets.stream().map(ContainerName::new).toList();
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(command.commandLine(), "--buckets: " + e.getMessage());
+        }
+    }
+
+    private boolean isSelective() {
+        return !buckets.isEmpty() && (readOnly || (rehearse && formerOwner.isEmpty()));
     }
 
     private NodeRestore.Purpose purpose() {
@@ -240,13 +261,14 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                 rebuilt.totals().lostBytes(), restored.lostList().map(Path::toString).orElse(null), problems,
                 assessment.holds(), rehearse, seconds, restored.report().settingsAsOf().orElse(null),
                 List.copyOf(restored.report().reach().fenced().keySet()),
-                Stream.concat(branches.stream(), RestoreProblems.notes(restored).stream()).toList(),
+                Stream.of(isSelective() ? List.of("only the named buckets were read") : List.<String>of(), branches,
+                        RestoreProblems.notes(restored)).flatMap(List::stream).toList(),
                 restored.view().map(ReadOnlyView::safeUntil).orElse(null),
                 earnsReceipt(restored) ? restored.receipt() : null, AssessmentAnswer.of(assessment));
     }
 
     private boolean earnsReceipt(NodeRestore.RestoreResult restored) {
-        return rehearse && formerOwner.isEmpty()
+        return rehearse && formerOwner.isEmpty() && !isSelective()
                 && new RestoreAssessor(restored, Instant.now()).assess(AuditClaims.ARCHIVE_RESTORABLE).holds();
     }
 

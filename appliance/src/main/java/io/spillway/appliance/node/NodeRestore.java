@@ -28,6 +28,7 @@ import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
@@ -81,6 +82,7 @@ public final class NodeRestore {
     private final Clock clock;
     private final MasterKeySource masterKeys;
     private final SecureRandom random = new SecureRandom();
+    private List<ContainerName> buckets = List.of();
 
     public NodeRestore(Configuration configuration, MasterKeySource masterKeys, Restore.Progress progress,
             Clock clock) {
@@ -137,6 +139,12 @@ public final class NodeRestore {
     public record SuppliedKeys(Optional<Path> masterKey, Optional<RecoveryKey> recoveryKey,
             List<RecoveryKey> formerKeys,
             RecoveredKeys.MissingKeyPolicy missing, PlainBackups plain) {}
+
+    /** Names the buckets that are wanted, as {@link Restore#withBuckets} describes. */
+    public NodeRestore withBuckets(List<ContainerName> names) {
+        buckets = List.copyOf(names);
+        return this;
+    }
 
     /** Restores from a target. */
     public RestoreResult run(RestoreSource from, SuppliedKeys kept, Purpose purpose)
@@ -248,7 +256,7 @@ public final class NodeRestore {
         var rebuilder = new MigratingRebuild(files, identity.cluster(), clock);
         var restore = new Restore(targets.named(), () -> targets.openers(files.targets()), data.resolve(SCRATCH_FOLDER),
                 clock,
-                progress);
+                progress).withBuckets(buckets);
         try (LostObjectList lost = new LostObjectList(data.resolve(LostObjectList.NAME));
                 var moved = new MovedChunks(volumes, data.resolve(SCRATCH_FOLDER).resolve("chunks.db"))) {
             files.relinkWith(moved);

@@ -1,5 +1,6 @@
 package io.spillway.appliance.command;
 
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -18,6 +19,7 @@ import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.node.ReadOnlyView;
 import io.spillway.appliance.wiring.Appliance;
 import io.spillway.appliance.wiring.TierOnDisk;
+import io.spillway.cli.common.ExitCode;
 import io.spillway.cluster.api.access.Identity;
 import io.spillway.cluster.api.account.CredentialsFile;
 import io.spillway.cluster.api.name.AccountName;
@@ -130,6 +132,56 @@ class ReadOnlyRestoreTest extends DisasterScenario {
         tier(production, "docs", "later", "cold");
         backUp(production, "cold");
         assertThat(production.read("docs", "overwritten")).isEqualTo(content("damage"));
+    }
+
+    @Test
+    void namedBucketsAreRestoredWithoutReadingTheOthers() throws Exception {
+        TierOnDisk production = start("a");
+        addTarget(production, "cold", "encryption", "on");
+        tier(production, "docs", "one", "cold");
+        tier(production, "other", "two", "cold");
+        backUp(production, "cold");
+        List<Path> earlierSettings = files("cold", "/backups/namespace/");
+        Map<Path, byte[]> settings = new TreeMap<>();
+        for (Path file : earlierSettings) {
+            settings.put(file, Files.readAllBytes(file));
+        }
+        tier(production, "newer", "three", "cold");
+        String other = production.engine().findContainer(new ContainerName("other")).orElseThrow().ref().value();
+        production.close();
+        for (Path file : files("cold", "/backups/namespace/")) {
+            Files.delete(file);
+        }
+        for (Map.Entry<Path, byte[]> file : settings.entrySet()) {
+            Files.write(file.getKey(), file.getValue());
+        }
+        for (Path file : files("cold", other)) {
+            RandomAccessFile damaged = new RandomAccessFile(file.toFile(), "rw");
+            try (damaged) {
+                damaged.write(new byte[64]);
+            }
+        }
+
+        CommandRun view = restore("cold", "--read-only", "--buckets", "docs");
+        var rehearsal = answer(restore("cold", "--rehearse", "--buckets", "docs,newer"));
+        CommandRun misspelt = restore("cold", "--read-only", "--buckets", "docs,dcos");
+        var writable = answer(restore("cold", "--buckets", "docs"));
+
+        assertThat(view.code()).as(view.out()).isZero();
+        assertThat(answer(view).buckets()).extracting(RestoreCommand.RestoreAnswer.Bucket::name)
+                .containsExactly("docs");
+        try (Appliance served = serve(); S3Client root = s3(served, rootOf(served))) {
+            assertThat(root.listBuckets().buckets()).hasSize(1);
+            assertThat(root.getObjectAsBytes(get -> get.bucket("docs").key("one")).asByteArray())
+                    .isEqualTo(content("one"));
+        }
+        assertThat(rehearsal.buckets()).extracting(RestoreCommand.RestoreAnswer.Bucket::name)
+                .containsExactly("docs", "newer");
+        assertThat(rehearsal.problems()).noneMatch(problem -> problem.contains("other"));
+        assertThat(answer(restore("cold", "--rehearse", "--buckets", "docs")).receipt()).isNull();
+        assertThat(misspelt.code()).isEqualTo(ExitCode.FAILED);
+        assertThat(misspelt.err()).contains("no bucket named dcos; name one of docs, other");
+        assertThat(writable.problems()).anyMatch(problem -> problem.contains("bucket other"));
     }
 
     @Test

@@ -6,10 +6,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Set;
+import java.util.SortedSet;
 import java.util.function.BiConsumer;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.restore.DirectoryRebuild;
 import io.spillway.cluster.api.restore.RebuildResult;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
@@ -62,6 +65,21 @@ public final class MigratingRebuild implements DirectoryRebuild {
         }
         Database.deleteWithCompanions(copy);
         Files.move(migrated, copy);
+    }
+
+    @Override
+    public void keepOnly(Set<ContainerName> buckets) {
+        rebuild.keepOnly(buckets);
+    }
+
+    @Override
+    public Set<ContainerRef> findContainers(Set<ContainerName> buckets) {
+        return rebuild.findContainers(buckets);
+    }
+
+    @Override
+    public SortedSet<ContainerName> bucketNames() {
+        return rebuild.bucketNames();
     }
 
     @Override

@@ -44,6 +44,10 @@ final class BackupSources {
     private final BackupReader.Merger merger;
     private final Map<String, OpenTarget> open = new LinkedHashMap<>();
     private final Map<String, String> unreadableTargets = new TreeMap<>();
+    /** By cluster, the only containers whose backups are listed. */
+    private final Map<ClusterId, Set<ContainerRef>> scopes = new HashMap<>();
+    /** Whether the containers of a cluster without a scope are listed. */
+    private boolean listsContainers = true;
 
     /**
      * An open target.
@@ -71,13 +75,39 @@ final class BackupSources {
     }
 
     void add(Source source, Owner owner, ClusterId cluster) throws CloudException {
-        Map<ClusterId, ClusterBackups> copies = new HashMap<>(Map.of(cluster,
-                ClusterBackups.list(source.target().store(), cluster)));
+        Map<ClusterId, ClusterBackups> copies = new HashMap<>(Map.of(cluster, list(source, cluster)));
         for (ClusterId other : ClusterFolders.listOtherClusters(cluster, source.target().store())) {
-            copies.put(other, ClusterBackups.list(source.target().store(), other));
+            copies.put(other, list(source, other));
         }
         copies.values().removeIf(found -> found.isEmpty() || source.detached());
         open.put(source.target().name(), new OpenTarget(source, owner, copies));
+    }
+
+    ClusterBackups list(Source source, ClusterId cluster) throws CloudException {
+        return listsContainers
+                ? ClusterBackups.list(source.target().store(), cluster)
+                : ClusterBackups.list(source.target().store(), cluster, scopes.getOrDefault(cluster, Set.of()));
+    }
+
+    /** Lists only namespace backups, until {@link #setScope} names containers. */
+    void listNoContainers() {
+        listsContainers = false;
+    }
+
+    /** Lists a cluster's backups of only these containers from now on, or of all if none are given. */
+    void setScope(ClusterId cluster, Optional<Set<ContainerRef>> containers) throws CloudException {
+        listsContainers = containers.isEmpty();
+        containers.ifPresent(wanted -> scopes.put(cluster, wanted));
+        for (OpenTarget target : openTargets()) {
+            try {
+                ClusterBackups found = list(target.source(), cluster);
+                if (!found.isEmpty() && !target.source().detached()) {
+                    target.copies().put(cluster, found);
+                }
+            } catch (CloudException e) {
+                handleFailure(target, e);
+            }
+        }
     }
 
     /** Opens the known targets that are not open yet, and forgets those that the lost node had removed. */

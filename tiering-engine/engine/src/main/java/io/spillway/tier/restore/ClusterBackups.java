@@ -1,11 +1,14 @@
 package io.spillway.tier.restore;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudReader;
@@ -13,8 +16,8 @@ import io.spillway.cloud.api.Listing;
 import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.tier.backup.BackgroundRequest;
 import io.spillway.tier.backup.BackupKeys;
-import io.spillway.tier.backup.BackupName;
 import io.spillway.tier.backup.StoredBackups;
 
 /**
@@ -25,27 +28,54 @@ import io.spillway.tier.backup.StoredBackups;
 public record ClusterBackups(List<StoredBackups.Entry> namespace,
         Map<ContainerRef, List<StoredBackups.Entry>> containers) {
     private static final int PAGE_SIZE = 1000;
+    /** Beyond this many folders, one listing of all backups takes fewer requests. */
+    private static final int MAX_FOLDER_LISTINGS = 32;
 
     public static ClusterBackups list(CloudReader target, ClusterId cluster) throws CloudException {
+        return of(cluster, target.listAll(BackupKeys.clusterPrefix(cluster), PAGE_SIZE));
+    }
+
+    /** Lists only the backups of the namespace and of these containers. */
+    static ClusterBackups list(CloudReader target, ClusterId cluster, Set<ContainerRef> containers)
+            throws CloudException {
+        List<String> folders = containers.size() > MAX_FOLDER_LISTINGS
+                ? List.of(BackupKeys.clusterPrefix(cluster))
+                : Stream.concat(Stream.of(BackupKeys.namespaceFolder(cluster)),
+                        containers.stream().map(container -> BackupKeys.folder(cluster, container))).toList();
+        List<BackgroundRequest<List<Listing.Item>>> listings = folders.stream()
+                .map(folder -> new BackgroundRequest<>(() -> target.listAll(folder, PAGE_SIZE))).toList();
+        listings.forEach(BackgroundRequest::close);
+        List<Listing.Item> items = new ArrayList<>();
+        for (BackgroundRequest<List<Listing.Item>> listing : listings) {
+            try {
+                items.addAll(listing.get());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        ClusterBackups found = of(cluster, items);
+        found.containers.keySet().retainAll(containers);
+        return found;
+    }
+
+    /** Returns whether the cluster has left any backup, usually with one request. */
+    public static boolean exist(CloudReader target, ClusterId cluster) throws CloudException {
+        Listing first = target.list(BackupKeys.clusterPrefix(cluster), ListCursor.START, 1);
+        return !of(cluster, first.items()).isEmpty() || (first.next().isPresent() && !list(target, cluster).isEmpty());
+    }
+
+    private static ClusterBackups of(ClusterId cluster, List<Listing.Item> items) {
         List<StoredBackups.Entry> namespace = new ArrayList<>();
         Map<ContainerRef, List<StoredBackups.Entry>> containers = new LinkedHashMap<>();
-        Optional<ListCursor> at = Optional.of(ListCursor.START);
-        while (at.isPresent()) {
-            Listing page = target.list(BackupKeys.clusterPrefix(cluster), at.get(), PAGE_SIZE);
-            for (Listing.Item item : page.items()) {
-                // Ignore delete markers: in a versioned target, the backups behind them still exist.
-                Optional<BackupName> name = BackupName.of(item.key());
-                if (item instanceof Listing.Stored stored && name.isPresent()) {
-                    StoredBackups.Entry copy = new StoredBackups.Entry(name.get(), stored.ref(), stored.length());
-                    if (stored.key().value().startsWith(BackupKeys.namespaceFolder(cluster))) {
-                        add(namespace, copy);
-                    } else {
-                        BackupKeys.container(stored.key()).ifPresent(
-                                container -> add(containers.computeIfAbsent(container, _ -> new ArrayList<>()), copy));
-                    }
+        for (Listing.Item item : items) {
+            StoredBackups.Entry.of(item).ifPresent(copy -> {
+                if (item.key().value().startsWith(BackupKeys.namespaceFolder(cluster))) {
+                    add(namespace, copy);
+                } else {
+                    BackupKeys.container(item.key()).ifPresent(
+                            container -> add(containers.computeIfAbsent(container, _ -> new ArrayList<>()), copy));
                 }
-            }
-            at = page.next();
+            });
         }
         Comparator<StoredBackups.Entry> newestFirst = Comparator.comparing(StoredBackups.Entry::name).reversed();
         namespace.sort(newestFirst);

@@ -6,12 +6,14 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -22,6 +24,7 @@ import io.spillway.cloud.api.owner.Owner;
 import io.spillway.cloud.api.owner.TargetOwnership;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.restore.DirectoryRebuild;
 import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjectListener;
 import io.spillway.cluster.api.restore.RebuildResult;
@@ -36,6 +39,9 @@ import io.spillway.tier.targets.Target;
  * the result. An instance serves one run on one thread; an interrupted restore starts over.
  */
 public final class Restore {
+    /** An error lists no more bucket names than fit a screen. */
+    private static final int MAX_LISTED_NAMES = 100;
+
     private final Source namedSource;
     private final KnownTargets known;
     private final Path scratchPath;
@@ -43,6 +49,7 @@ public final class Restore {
     private final InstantSource clock;
     private final Set<UnusableBackup> unusableBackups = new LinkedHashSet<>();
     private final List<ContainerRef> notRestored = new ArrayList<>();
+    private Set<ContainerName> namedBuckets = Set.of();
 
     /**
      * Whether to accept unencrypted backups. Anyone with write access to the target could forge one that gives them
@@ -103,6 +110,16 @@ public final class Restore {
     }
 
     /**
+     * Names the buckets that are wanted; without names, all are. A rehearsal and a read-only restore list and fetch
+     * only the namespace's backups and theirs. Any other restore fetches them first, and leaves out none. A name that
+     * matches no bucket ends the restore with a {@link RestoreException}.
+     */
+    public Restore withBuckets(Collection<ContainerName> names) {
+        namedBuckets = Set.copyOf(names);
+        return this;
+    }
+
+    /**
      * Restores into an empty rebuild, and takes over the targets.
      *
      * @throws RestoreException if there is nothing to restore, or the metadata uses another name for the target
@@ -160,7 +177,15 @@ public final class Restore {
             throws RestoreException, CloudException, IOException {
         String name = namedSource.target().name();
         var sources = new BackupSources(name, asOf, scratchPath, downloads, rebuild::merge);
+        boolean selective = !namedBuckets.isEmpty() && (mode == Mode.REHEARSAL || mode == Mode.READ_ONLY);
+        if (selective) {
+            rebuild.keepOnly(namedBuckets);
+            sources.listNoContainers();
+        }
         sources.add(namedSource, owner, cluster);
+        if (selective && sources.namespaceBackups(cluster).isEmpty()) {
+            sources.setScope(cluster, Optional.empty());
+        }
         if (sources.openTargets().getFirst().copies().isEmpty()) {
             throw new RestoreException("target " + name + " belongs to cluster " + cluster
                     + " and holds no backup of it; a backup is made by the first release, or by spillway"
@@ -168,6 +193,10 @@ public final class Restore {
         }
         Files.createDirectories(scratchPath);
         Optional<LocatedBackup> settings = restoreNamespace(sources, cluster, rebuild, mode);
+        if (selective) {
+            // Without the namespace, only the buckets' own files tell their names.
+            sources.setScope(cluster, settings.map(_ -> rebuild.findContainers(namedBuckets)));
+        }
         Optional<Instant> earliest = sources.earliestBackupTime(cluster).filter(asOf::isBefore);
         if (earliest.isPresent()) {
             throw new RestoreException("no bucket has a backup as of " + asOf + "; name " + earliest.get()
@@ -188,8 +217,9 @@ public final class Restore {
         }
         List<ClusterId> formerOwners = mode == Mode.FORMER_OWNER ? List.of() : sources.formerOwners(cluster);
         for (ClusterId former : formerOwners) {
-            readFormerOwnerBackups(sources, former, rebuild);
+            readFormerOwnerBackups(sources, former, rebuild, selective);
         }
+        requireNamedBuckets(rebuild.bucketNames());
         RebuildResult rebuilt = rebuild.assemble(
                 sources.openTargets().stream().mapToLong(each -> each.backupsOf(cluster).newestTerm()).max().orElse(0),
                 lost);
@@ -212,6 +242,20 @@ public final class Restore {
                 notRestored, otherTargets(target, rebuilt), rebuilt,
                 new RestoreReport.TargetOutcomes(fenced, sources.unread(), taken, formerOwners, plainSettings,
                         targetsWithoutBackups(sources, rebuilt)));
+    }
+
+    private void requireNamedBuckets(SortedSet<ContainerName> known) throws RestoreException {
+        Optional<ContainerName> unknown = namedBuckets.stream().filter(name -> !known.contains(name)).sorted()
+                .findFirst();
+        if (unknown.isPresent()) {
+            throw new RestoreException("the backups have no bucket named " + unknown.get() + (known.isEmpty()
+                    ? ", nor any other"
+                    : "; name one of " + known.stream().limit(MAX_LISTED_NAMES).map(ContainerName::value)
+                            .collect(Collectors.joining(", "))
+                            + (known.size() > MAX_LISTED_NAMES
+                                    ? " and " + (known.size() - MAX_LISTED_NAMES) + " more"
+                                    : "")));
+        }
     }
 
     private static List<String> targetsWithoutBackups(BackupSources sources, RebuildResult rebuilt) {
@@ -254,7 +298,9 @@ public final class Restore {
 
     private void restoreContainers(BackupSources sources, ClusterId cluster, DirectoryRebuild rebuild, Mode mode)
             throws RestoreException, CloudException, IOException {
-        List<ContainerRef> containers = sources.containers(cluster);
+        Set<ContainerRef> first = rebuild.findContainers(namedBuckets);
+        List<ContainerRef> containers = sources.containers(cluster).stream()
+                .sorted(Comparator.comparing(container -> !first.contains(container))).toList();
         sources.queuePrefetches(cluster, containers);
         int fetched = 0;
         for (ContainerRef container : containers) {
@@ -290,12 +336,16 @@ public final class Restore {
         }
     }
 
-    private void readFormerOwnerBackups(BackupSources sources, ClusterId owner, DirectoryRebuild rebuild)
+    private void readFormerOwnerBackups(BackupSources sources, ClusterId owner, DirectoryRebuild rebuild,
+            boolean selective)
             throws RestoreException, CloudException, IOException {
         DirectoryRebuild.FormerOwner former = rebuild.formerOwner(owner);
         // Without the namespace backup, the rebuild reports each inherited bucket as uncertain.
         var _ = sources.readFirstUsable(sources.namespaceBackups(owner),
                 (file, _, _) -> former.addNamespaceBackup(file), _ -> {});
+        if (selective) {
+            sources.setScope(owner, Optional.of(rebuild.findContainers(namedBuckets)));
+        }
         // Of two buckets that had one name, the later one is offered first.
         List<ContainerRef> containers = sources.containers(owner).stream()
                 .sorted(Comparator.comparingLong(each -> -sources.backupsOf(owner, each).getFirst().copy().name()
@@ -326,8 +376,7 @@ public final class Restore {
                                     ? target.source().ownership().takeOver(cluster.value())
                                     : target.owner());
                     if ((mode == Mode.TAKE_OVER || !unusableBackups.isEmpty())
-                            && !ClusterBackups.list(target.source().target().store(),
-                                    cluster).equals(target.backupsOf(cluster))) {
+                            && !sources.list(target.source(), cluster).equals(target.backupsOf(cluster))) {
                         changed.add(target.name());
                     }
                 }

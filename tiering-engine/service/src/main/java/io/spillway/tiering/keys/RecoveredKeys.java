@@ -124,7 +124,7 @@ public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String
 
     /** Returns whether the owner has written to the target, and has never encrypted there. */
     public static boolean holdsOnlyPlaintext(CloudReader target, ClusterId owner) throws CloudException {
-        return !ClusterBackups.list(target, owner).isEmpty()
+        return ClusterBackups.exist(target, owner)
                 && readWrappedKeys(target, owner, Optional.empty()).stream()
                         .noneMatch(copy -> copy.targetEncryption() == Encryption.ON);
     }

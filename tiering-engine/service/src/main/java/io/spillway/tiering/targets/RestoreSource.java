@@ -143,7 +143,7 @@ public final class RestoreSource implements AutoCloseable {
     }
 
     private boolean hasBackups(ClusterId cluster) throws CloudException {
-        return !ClusterBackups.list(store, cluster).isEmpty();
+        return ClusterBackups.exist(store, cluster);
     }
 
     public Optional<ClusterId> formerOwner() {

@@ -3,6 +3,8 @@ package io.spillway.cluster.api.restore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Set;
+import java.util.SortedSet;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ClusterId;
@@ -23,6 +25,18 @@ public interface DirectoryRebuild {
      * @throws UnusableBackupException if it is damaged or foreign; the caller may then try an older one
      */
     void addNamespaceBackup(Path copy) throws UnusableBackupException, IOException;
+
+    /** Leaves all other buckets out of the directory and of the result, whichever backups are added. */
+    void keepOnly(Set<ContainerName> buckets);
+
+    /**
+     * Returns the containers that may have one of these names: those that the namespace backups added so far list, and
+     * those that their accounts would have created next.
+     */
+    Set<ContainerRef> findContainers(Set<ContainerName> buckets);
+
+    /** Returns the names of all buckets that the backups added so far know. */
+    SortedSet<ContainerName> bucketNames();
 
     /**
      * Takes ownership of a container's backup file. At most one is accepted per container.

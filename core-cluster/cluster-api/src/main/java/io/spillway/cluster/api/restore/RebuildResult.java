@@ -88,6 +88,9 @@ public record RebuildResult(List<Container> containers, Totals totals, List<Find
 
     /** A discrepancy that the rebuild found. */
     public sealed interface Finding {
+        /** The bucket that it is about. */
+        ContainerName name();
+
         /** The namespace lists a container that has no backup. Requests to it fail as damaged. */
         record WithoutFile(ContainerRef container, AccountName account, ContainerName name) implements Finding {}
 

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -39,6 +40,9 @@ public final class NamespaceRestore implements AutoCloseable {
 
     /** No bucket name is expected to be reused more often than this. */
     private static final long MAX_INCARNATIONS = 1_000_000;
+
+    /** How often a name may have been given to a new bucket since the namespace's last backup. */
+    private static final int UNLISTED_INCARNATIONS = 2;
 
     private final Database file;
 
@@ -93,6 +97,16 @@ public final class NamespaceRestore implements AutoCloseable {
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns the references that the next buckets of this name would get, in any account. */
+    public List<ContainerRef> nextContainers(ContainerName name) {
+        return Stream.concat(Stream.of(AccountName.DEFAULT),
+                file.queryAll("SELECT name FROM account", row -> new AccountName(row.text(1))).stream()).distinct()
+                .flatMap(account -> LongStream.rangeClosed(1, UNLISTED_INCARNATIONS).mapToObj(
+                        step -> NamespaceCommands.deriveContainerRef(account, name,
+                                lastIncarnation(account, name) + step)))
+                .toList();
     }
 
     /** Adds a container that the backup does not list. */

@@ -10,18 +10,24 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.format.FormatTooNewException;
 import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.restore.DirectoryRebuild;
@@ -30,6 +36,7 @@ import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableBackupException;
 import io.spillway.cluster.api.restore.RebuildResult;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.NamespaceCommand.Count;
 import io.spillway.cluster.directory.SealedTarget;
 import io.spillway.cluster.directory.container.ContainerFiles;
@@ -65,6 +72,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
     private final InheritedBuckets inheritance;
     private Optional<ChunkRelink.Locator> locator = Optional.empty();
 
+    private Predicate<ContainerName> isKept = _ -> true;
     private boolean readOnly;
 
     private record Backup(RemoteObject object, Instant made) {}
@@ -168,6 +176,47 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
     }
 
     @Override
+    public void keepOnly(Set<ContainerName> buckets) {
+        isKept = Set.copyOf(buckets)::contains;
+    }
+
+    @Override
+    public Set<ContainerRef> findContainers(Set<ContainerName> buckets) {
+        Set<ContainerRef> found = new HashSet<>();
+        forEachNamespace(namespace -> {
+            listBuckets(namespace).filter(row -> buckets.contains(row.name())).forEach(row -> found.add(row.ref()));
+            buckets.forEach(name -> found.addAll(namespace.nextContainers(name)));
+        });
+        return found;
+    }
+
+    @Override
+    public SortedSet<ContainerName> bucketNames() {
+        SortedSet<ContainerName> names = new TreeSet<>();
+        try (NamespaceRestore namespace = NamespaceRestore.open(scratchPath.resolve("directory.db"))) {
+            listBuckets(namespace).forEach(row -> names.add(row.name()));
+            backupSummaries.values().stream().filter(file -> file.open() && NamespaceRestore
+                    .incarnationOf(file.ref(), file.account(), file.name())
+                    .orElse(0L) > namespace.lastIncarnation(file.account(), file.name()))
+                    .forEach(file -> names.add(file.name()));
+        }
+        return names;
+    }
+
+    private void forEachNamespace(Consumer<NamespaceRestore> reader) {
+        for (Path path : Stream.concat(Stream.of(scratchPath.resolve("directory.db")),
+                inheritance.formerNamespaces().stream()).toList()) {
+            try (NamespaceRestore namespace = NamespaceRestore.open(path)) {
+                reader.accept(namespace);
+            }
+        }
+    }
+
+    private static Stream<ContainerEntry> listBuckets(NamespaceRestore namespace) {
+        return namespace.entries().stream().filter(row -> row.state() != ContainerEntry.State.DRAINING);
+    }
+
+    @Override
     public void addContainerBackup(ContainerRef container, Path copy, RemoteObject backup, Instant made)
             throws UnusableBackupException, IOException {
         addContainerFile(verifyBackup(container, copy, backup), copy, backup, made);
@@ -197,7 +246,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
             public void offerContainer(ContainerRef container, Path copy, RemoteObject backup, Instant made)
                     throws UnusableBackupException, IOException {
                 BackupSummary found = verifyBackup(container, copy, backup);
-                if (inheritance.accept(cluster, found)) {
+                if (isKept.test(found.name()) && inheritance.accept(cluster, found)) {
                     addContainerFile(found, copy, backup, made);
                 }
             }
@@ -221,6 +270,9 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
 
     private void addContainerFile(BackupSummary found, Path copy, RemoteObject backup, Instant made)
             throws IOException {
+        if (!isKept.test(found.name())) {
+            return;
+        }
         ContainerRef container = found.ref();
         Path place = files.pathOf(container);
         Files.createDirectories(Objects.requireNonNull(place.getParent(), "a container's file has a folder"));
@@ -254,6 +306,9 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
         try (NamespaceRestore namespace = NamespaceRestore.open(scratchPath.resolve("directory.db"));
                 WorkIndex index = WorkIndex.open(scratchPath.resolve("group.db"), true)) {
             List<RebuildResult.Finding> findings = new ArrayList<>(inheritance.registerAccepted(namespace, now));
+            findings.removeIf(finding -> !isKept.test(finding.name()));
+            namespace.entries().stream().filter(row -> !isKept.test(row.name()))
+                    .forEach(row -> namespace.remove(row.ref()));
             NameClaims.Decision names = NameClaims.decide(namespace, backupSummaries);
             findings.addAll(names.findings());
             namespace.clearUsage();

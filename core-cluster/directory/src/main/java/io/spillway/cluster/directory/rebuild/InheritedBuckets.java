@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -50,6 +51,10 @@ final class InheritedBuckets {
 
     void addNamespace(ClusterId owner, Path copy) throws IOException {
         formerNamespaceBackups.put(owner, Files.move(copy, ownNamespace.resolveSibling(owner + ".db")));
+    }
+
+    Collection<Path> formerNamespaces() {
+        return formerNamespaceBackups.values();
     }
 
     /** Returns whether the bucket is to be restored from this file. */
