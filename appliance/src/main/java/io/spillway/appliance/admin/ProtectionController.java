@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 import io.micronaut.http.HttpStatus;
 import io.micronaut.http.annotation.Body;
@@ -58,18 +59,31 @@ class ProtectionController {
         return report.list(RequestNamespace::contains);
     }
 
-    /** The buckets that have a history or a target, with one verdict on all of them. */
+    /** The buckets that have a history or a target, with one verdict on all of them. The parameters are those of one bucket. */
     @Get("/protection-summary")
     @Needs(Role.VIEWER)
-    ProtectionAnswer.Summary summary() throws ObjectStoreException {
-        return report.summary(RequestNamespace::contains);
+    ProtectionAnswer.Summary summary(@QueryValue(defaultValue = "false") boolean verify,
+            @Nullable @QueryValue String maxAge)
+            throws ObjectStoreException, InterruptedException {
+        return report.summary(RequestNamespace::contains, options(verify, maxAge));
     }
 
-    /** Returns the protection status of one bucket, even if it is unprotected. */
+    /**
+     * Returns the protection status of one bucket, even if it is unprotected.
+     *
+     * @param verify whether to list the target's backups and keys first
+     * @param maxAge the greatest age of a recovery point that passes, such as 5m
+     */
     @Get("/protection/{bucket}")
     @Needs(Role.VIEWER)
-    ProtectionAnswer show(String bucket) throws ObjectStoreException {
-        return report.toAnswer(find(bucket));
+    ProtectionAnswer show(String bucket, @QueryValue(defaultValue = "false") boolean verify,
+            @Nullable @QueryValue String maxAge)
+            throws ObjectStoreException, InterruptedException {
+        return report.toAnswer(find(bucket), options(verify, maxAge));
+    }
+
+    private static ProtectionReport.Options options(boolean verify, @Nullable String maxAge) {
+        return new ProtectionReport.Options(verify, Optional.ofNullable(maxAge).map(Parameter::parseDuration));
     }
 
     private ProtectionReport.Found find(String bucket) throws ObjectStoreException {

@@ -1,5 +1,6 @@
 package io.spillway.appliance.protect;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import io.spillway.cluster.api.verdict.Check;
 import io.spillway.cluster.api.verdict.ProtectionClaims;
 import io.spillway.cluster.api.verdict.Result;
 import io.spillway.keys.AccountKeys;
+import io.spillway.policy.DurationText;
 import io.spillway.tier.encryption.KeyCustody;
 import io.spillway.tier.evidence.RecoveryClaims;
 import io.spillway.tier.targets.Target;
@@ -24,6 +26,16 @@ record ProtectionAssessor(Targets targets, PolicyRegistry policies, AccountKeys 
     static final String STILL_COPYING = "the bucket is still being copied, and has no recovery point yet";
     /** A verdict on many buckets names only the first that fail. */
     private static final int MAX_NAMED_BUCKETS = 5;
+
+    /**
+     * What a caller demands beyond the standing evidence.
+     *
+     * @param verifiedSince the target must have shown its backups and keys at this time or later
+     * @param maxAge the greatest age of the recovery point
+     */
+    record Demands(Optional<Instant> verifiedSince, Optional<Duration> maxAge) {
+        static final Demands NONE = new Demands(Optional.empty(), Optional.empty());
+    }
 
     /** Assesses a bucket that this site does not protect to a target. */
     static Assessment assessWithoutTarget(State state, String cause, Instant now) {
@@ -42,14 +54,15 @@ record ProtectionAssessor(Targets targets, PolicyRegistry policies, AccountKeys 
     }
 
     /** @param lag why the recovery point is behind or withdrawn, if it is */
-    Assessment assess(ContainerEntry bucket, RecoveryClaims.Claim restore, Optional<String> lag, Instant now) {
+    Assessment assess(ContainerEntry bucket, RecoveryClaims.Claim restore, Optional<String> lag, Demands demands,
+            Instant now) {
         List<String> places = restore.targets().stream().sorted().toList();
         List<Target> members = places.stream().flatMap(place -> targets.find(place).stream())
                 .flatMap(target -> target.members().stream()).toList();
         boolean needsKey = keys.holdsKeyOf(bucket.account())
                 || members.stream().anyMatch(member -> member.keys().encrypts());
         return ProtectionClaims.BUCKET_PROTECTED.assess(now)
-                .with(ProtectionClaims.RECOVERY_POINT, recoveryPoint(restore, lag, now))
+                .with(ProtectionClaims.RECOVERY_POINT, recoveryPoint(restore, lag, demands, now))
                 .examined(ProtectionClaims.OFF_SITE, places.size(),
                         places.stream().filter(targets::isAtSite).map(place -> describeAtSite(bucket, place)).toList())
                 .examined(ProtectionClaims.SOLE_WRITER, members.size(),
@@ -69,13 +82,23 @@ record ProtectionAssessor(Targets targets, PolicyRegistry policies, AccountKeys 
                         "a restore would not bring the damaged versions; see: spillway object lost");
     }
 
-    private static Result recoveryPoint(RecoveryClaims.Claim restore, Optional<String> lag, Instant now) {
+    private static Result recoveryPoint(RecoveryClaims.Claim restore, Optional<String> lag, Demands demands,
+            Instant now) {
         if (lag.isPresent()) {
             return new Result.Failed("the protection " + lag.get());
         }
-        return restore.recoveryPoint().isPresent() && restore.verified().isPresent()
-                ? new Result.Passed(restore.verified().orElse(now), 1, 1)
-                : new Result.Unknown(STILL_COPYING);
+        if (restore.recoveryPoint().isEmpty() || restore.verified().isEmpty()) {
+            return new Result.Unknown(STILL_COPYING);
+        }
+        Instant point = restore.recoveryPoint().get();
+        Optional<Duration> exceeded = demands.maxAge().filter(limit -> point.isBefore(now.minus(limit)));
+        if (exceeded.isPresent()) {
+            return new Result.Failed(("the recovery point is %s, which is more than %s ago; check the line to the"
+                    + " target, and the policy's \"every\"").formatted(point, DurationText.format(exceeded.get())));
+        }
+        return demands.verifiedSince().filter(restore.verified().get()::isBefore).isPresent()
+                ? new Result.Unknown("the target has not listed its backups and keys in time; try again")
+                : new Result.Passed(restore.verified().get(), 1, 1);
     }
 
     private String describeAtSite(ContainerEntry bucket, String place) {
@@ -116,7 +139,7 @@ record ProtectionAssessor(Targets targets, PolicyRegistry policies, AccountKeys 
     }
 
     /** Combines the verdicts on all buckets that still exist. */
-    static Assessment assessAll(List<ProtectionAnswer> listed, Instant now) {
+    static Assessment assessAll(List<ProtectionAnswer> listed, Demands demands, Instant now) {
         List<ProtectionAnswer> buckets = listed.stream().filter(bucket -> bucket.state() != State.DELETED).toList();
         List<String> failing = buckets.stream().filter(bucket -> !bucket.verdict().holds())
                 .map(ProtectionAnswer::bucket).toList();
@@ -135,6 +158,7 @@ record ProtectionAssessor(Targets targets, PolicyRegistry policies, AccountKeys 
                         failing.size() > MAX_NAMED_BUCKETS
                                 ? " and " + (failing.size() - MAX_NAMED_BUCKETS) + " more"
                                 : "",
-                        failing.getFirst())));
+                        failing.getFirst() + demands.maxAge().map(limit -> " --max-age " + limit.toSeconds() + "s")
+                                .orElse(""))));
     }
 }

@@ -1,10 +1,12 @@
 package io.spillway.appliance.protect;
 
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +18,7 @@ import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.ProtectionAnswer;
 import io.spillway.admin.ProtectionAnswer.State;
 import io.spillway.appliance.node.ReadOnlyView;
+import io.spillway.appliance.protect.ProtectionAssessor.Demands;
 import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.history.History;
@@ -42,6 +45,8 @@ import jakarta.inject.Singleton;
 @Singleton
 public final class ProtectionReport {
     private static final ProtectionAnswer.Amount NONE = new ProtectionAnswer.Amount(0, 0);
+    /** This is shorter than the timeout of a request that another node forwards. */
+    private static final Duration VERIFY_TIMEOUT = Duration.ofSeconds(20);
 
     private final TieringEngine engine;
     private final History history;
@@ -69,14 +74,47 @@ public final class ProtectionReport {
      * holds versions.
      */
     public List<ProtectionAnswer> list(Predicate<AccountName> accounts) throws ObjectStoreException {
-        return rows(accounts).stream().map(Row::answer).toList();
+        return rows(accounts, Demands.NONE).stream().map(Row::answer).toList();
     }
 
+    /**
+     * The options of a verdict.
+     *
+     * @param verify whether the targets are first asked for their backups and keys
+     * @param maxAge the greatest age of a recovery point that passes
+     */
+    public record Options(boolean verify, Optional<Duration> maxAge) {}
+
     /** Returns the list with the verdict on all its buckets. */
-    public ProtectionAnswer.Summary summary(Predicate<AccountName> accounts) throws ObjectStoreException {
-        List<ProtectionAnswer> buckets = list(accounts);
+    public ProtectionAnswer.Summary summary(Predicate<AccountName> accounts, Options options)
+            throws ObjectStoreException, InterruptedException {
+        Demands demands = prepare(protectedBuckets(accounts), options);
+        List<ProtectionAnswer> buckets = rows(accounts, demands).stream().map(Row::answer).toList();
         return new ProtectionAnswer.Summary(buckets,
-                AssessmentAnswer.of(ProtectionAssessor.assessAll(buckets, clock.instant())));
+                AssessmentAnswer.of(ProtectionAssessor.assessAll(buckets, demands, clock.instant())));
+    }
+
+    private Demands prepare(List<ContainerEntry> buckets, Options options) throws InterruptedException {
+        if (!options.verify || isReadOnlyView) {
+            return new Demands(Optional.empty(), options.maxAge);
+        }
+        Instant begun = clock.instant();
+        Set<String> targets = new HashSet<>();
+        for (ContainerEntry bucket : buckets) {
+            try {
+                History.State state = history.state(bucket.ref());
+                state.target().filter(_ -> state.writing()).ifPresent(targets::add);
+            } catch (ObjectStoreException _) {
+                // The bucket's own answer says that it cannot be read.
+            }
+        }
+        engine.checkBackups(targets, VERIFY_TIMEOUT);
+        return new Demands(Optional.of(begun), options.maxAge);
+    }
+
+    private List<ContainerEntry> protectedBuckets(Predicate<AccountName> accounts) throws ObjectStoreException {
+        return engine.protector().protectedBuckets().stream().filter(bucket -> accounts.test(bucket.account()))
+                .toList();
     }
 
     /** An answer, with the name that tells its namespace. */
@@ -86,9 +124,8 @@ public final class ProtectionReport {
         return engine.protector().protectedBuckets().isEmpty();
     }
 
-    List<Row> rows(Predicate<AccountName> accounts) throws ObjectStoreException {
-        List<ContainerEntry> listed = engine.protector().protectedBuckets().stream()
-                .filter(bucket -> accounts.test(bucket.account())).toList();
+    List<Row> rows(Predicate<AccountName> accounts, Demands demands) throws ObjectStoreException {
+        List<ContainerEntry> listed = protectedBuckets(accounts);
         if (listed.isEmpty()) {
             return List.of();
         }
@@ -97,7 +134,7 @@ public final class ProtectionReport {
         return listed.stream()
                 .sorted(Comparator.<ContainerEntry, Boolean>comparing(deleted::contains)
                         .thenComparing(bucket -> bucket.name().value()))
-                .map(bucket -> new Row(bucket.name(), toAnswer(bucket, deleted.contains(bucket), alarms)))
+                .map(bucket -> new Row(bucket.name(), toAnswer(bucket, deleted.contains(bucket), alarms, demands)))
                 .filter(row -> isWorthListing(row.answer())).toList();
     }
 
@@ -128,7 +165,12 @@ public final class ProtectionReport {
     public record Found(ContainerEntry bucket, boolean deleted) {}
 
     public ProtectionAnswer toAnswer(Found found) {
-        return toAnswer(found.bucket, found.deleted, alarms());
+        return toAnswer(found.bucket, found.deleted, alarms(), Demands.NONE);
+    }
+
+    public ProtectionAnswer toAnswer(Found found, Options options) throws InterruptedException {
+        Demands demands = prepare(List.of(found.bucket), options);
+        return toAnswer(found.bucket, found.deleted, alarms(), demands);
     }
 
     private Optional<String> findReplicaRisk(ContainerEntry bucket) throws ObjectStoreException {
@@ -142,7 +184,8 @@ public final class ProtectionReport {
         return engine.alarms().stream().collect(Collectors.toMap(Alarm::about, Alarm::message, (one, _) -> one));
     }
 
-    private ProtectionAnswer toAnswer(ContainerEntry bucket, boolean deleted, Map<AlarmSubject, String> alarms) {
+    private ProtectionAnswer toAnswer(ContainerEntry bucket, boolean deleted, Map<AlarmSubject, String> alarms,
+            Demands demands) {
         try {
             // Read the clock first, so that a concurrent write falls after this time.
             Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
@@ -160,7 +203,7 @@ public final class ProtectionReport {
             Optional<String> replicaRisk = shown == State.REPLICA ? findReplicaRisk(bucket) : Optional.empty();
             Assessment assessment = claim
                     .map(restore -> assessor.assess(bucket, restore,
-                            Optional.ofNullable(cause).filter(_ -> shown == State.BEHIND), now))
+                            Optional.ofNullable(cause).filter(_ -> shown == State.BEHIND), demands, now))
                     .or(() -> replicaRisk.map(risk -> ProtectionAssessor.assessWithoutTarget(State.UNKNOWN, risk, now)))
                     .orElseGet(
                             () -> ProtectionAssessor.assessWithoutTarget(shown, ProtectionAssessor.STILL_COPYING, now));

@@ -77,7 +77,7 @@ public final class ProtectionSurvey {
         long begun = System.nanoTime();
         Instant now = clock.instant();
         try {
-            lastResult = Optional.of(new Result(now, report.rows(_ -> true).stream()
+            lastResult = Optional.of(new Result(now, report.rows(_ -> true, ProtectionAssessor.Demands.NONE).stream()
                     .sorted(Comparator.comparing(ProtectionReport.Row::answer, Comparator
                             .<ProtectionAnswer, Boolean>comparing(
                                     one -> one.state() == State.DELETED || one.verdict().holds())

@@ -1,25 +1,10 @@
 package io.spillway.appliance.command;
 
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpHeaders;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 
-import io.spillway.appliance.configuration.Configuration;
-import io.spillway.appliance.wiring.Appliance;
-import io.spillway.cluster.api.account.CredentialsFile;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -29,38 +14,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** What the commands say about data that is not safe. Isolated, because an appliance takes over the logging. */
 @Isolated
 @Tag("slow")
-class ClaimsCommandTest extends DisasterScenario {
+class ClaimsCommandTest extends ServedScenario {
     private static final String PROTECT = "protect: { target: cold, every: 10s, history: 7d }\n";
     private static final String HISTORY = "protect: { history: 7d }\n";
     private static final String TIER = "rules: [{ name: all, when: 'object.age > days(1)', then: { tier: cold } }]";
     private static final List<String> KINDS = List.of("static", "dynamic");
-
-    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private Appliance node;
-    private HttpHeaders login;
-
-    @BeforeEach
-    void serve() throws Exception {
-        node = Appliance.start(
-                new Configuration.Builder().dataDirectory(folder.resolve("data").toString()).s3("127.0.0.1:0")
-                        .adminAddress("127.0.0.1:0").set("swift.address=127.0.0.1:0").set("tier.release-grace=0s")
-                        .build(),
-                "test",
-                Map.of(), Clock.systemUTC(), Optional.empty());
-        Map<String, String> key = CredentialsFile.read(node.data().resolve("credentials"));
-        login = http.send(HttpRequest.newBuilder(node.swift().orElseThrow())
-                .header("X-Auth-User", key.get("aws_access_key_id"))
-                .header("X-Auth-Key", key.get("aws_secret_access_key")).build(), BodyHandlers.discarding()).headers();
-        run(0, "target add cold --encryption off --off-site --type directory --path " + folder.resolve("cold"));
-        swift("PUT", "films", "");
-        swift("PUT", "parts", "");
-    }
-
-    @AfterEach
-    void close() {
-        http.close();
-        node.close();
-    }
 
     @Test
     void rollbackAndRecallFollowTheSegmentsOfLargeObjects() throws Exception {
@@ -165,18 +123,6 @@ class ClaimsCommandTest extends DisasterScenario {
         return text;
     }
 
-    /** A millisecond in which nothing was written. */
-    private static Instant moment() throws Exception {
-        Instant moment = Instant.now().plusMillis(2);
-        await(() -> Instant.now().isAfter(moment.plusMillis(2)));
-        return moment;
-    }
-
-    private void apply(String buckets, String lines) throws Exception {
-        run(0, "policy apply --yes " + Files.writeString(folder.resolve("safe.yaml"),
-                "apiVersion: spillway/v1\npolicy: safe\napplies: { containers: ['" + buckets + "'] }\n" + lines));
-    }
-
     /** Writes a large object of each kind, with one segment that repeats a word. */
     private void upload(String container, String word) throws Exception {
         String path = container + "/" + word + "/";
@@ -191,29 +137,5 @@ class ClaimsCommandTest extends DisasterScenario {
         for (String kind : KINDS) {
             assertThat(swift("GET", "films/" + kind, "")).as(kind).isEqualTo(word.repeat(5000));
         }
-    }
-
-    private String swift(String method, String path, String body) throws Exception {
-        return send(request(method, path, body));
-    }
-
-    private HttpRequest.Builder request(String method, String path, String body) {
-        return HttpRequest.newBuilder(URI.create(login.firstValue("X-Storage-Url").orElseThrow() + "/" + path))
-                .header("X-Auth-Token", login.firstValue("X-Auth-Token").orElseThrow())
-                .method(method, BodyPublishers.ofString(body));
-    }
-
-    private String send(HttpRequest.Builder request) throws Exception {
-        HttpResponse<String> response = http.send(request.build(), BodyHandlers.ofString());
-        assertThat(response.statusCode()).as(response.body()).isBetween(200, 204);
-        return response.body();
-    }
-
-    /** Returns the output without its line breaks. */
-    private String run(int code, String command) {
-        CommandRun run = CommandRun.of((Object[]) (command + " --data " + node.data()).split(" "));
-        String output = (run.out() + run.err()).replaceAll("\\s+", " ");
-        assertThat(run.code()).as("%s: %s", command, output).isEqualTo(code);
-        return output;
     }
 }

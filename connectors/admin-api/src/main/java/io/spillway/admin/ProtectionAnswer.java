@@ -80,7 +80,7 @@ public record ProtectionAnswer(String bucket, State state, @Nullable String targ
      * What the targets have shown, and when.
      *
      * @param backup when the backup was made that a restore would use
-     * @param verified when the target last showed that backup
+     * @param verified when the target last showed the backups and the wrapped keys
      * @param packsListed when all packs were last compared with a listing; later ones were verified by their upload
      * @param targets all that a restore would read
      * @param lostKeys the first lost versions, each as {@code BUCKET/KEY}

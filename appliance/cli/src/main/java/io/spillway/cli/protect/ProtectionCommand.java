@@ -2,7 +2,9 @@ package io.spillway.cli.protect;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -24,6 +26,7 @@ import io.spillway.cluster.api.verdict.ProtectionClaims;
 import io.spillway.policy.DurationText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "protection", description = {
@@ -31,10 +34,14 @@ import picocli.CommandLine.Parameters;
         "A policy turns protection on: \"protect: { target: NAME, every: 60s, history: 7d }\"."},
         footer = {
                 "%nExamples:",
-                "  spillway bucket protection", "  spillway bucket protection photos"})
+                "  spillway bucket protection", "  spillway bucket protection photos",
+                "  spillway bucket protection --max-age 5m"})
 public final class ProtectionCommand extends ConsoleCommand implements Callable<Integer> {
     @Parameters(arity = "0..1", paramLabel = "BUCKET", description = "One bucket, in detail.")
     private Optional<String> bucket = Optional.empty();
+    @Option(names = "--max-age", paramLabel = "DURATION", converter = Waiting.DurationConverter.class,
+            description = "Exit with 4 if a recovery point is older than this, such as 5m.")
+    private Optional<Duration> maxAge = Optional.empty();
     @Mixin
     private ApplianceOptions appliance = new ApplianceOptions();
     @Mixin
@@ -56,7 +63,7 @@ public final class ProtectionCommand extends ConsoleCommand implements Callable<
                     fetch(client, ProtectionCalls.summary(), ProtectionAnswer.Summary::buckets),
                     ProtectionAnswer.Summary.class);
             // Scripts get the plain list as JSON.
-            answer.print(answer.json() ? client.json(ProtectionCalls.list()) : "", () -> all.buckets().isEmpty()
+            answer.print(AdminClient.write(all.buckets()), () -> all.buckets().isEmpty()
                     ? Paragraph.of("No bucket is protected: losing this site would lose all that is not tiered or"
                             + " replicated. Add to a policy: protect: { target: NAME, history: 7d }")
                     : table(all.buckets()));
@@ -64,7 +71,7 @@ public final class ProtectionCommand extends ConsoleCommand implements Callable<
         }
     }
 
-    /** Returns the JSON answer. With {@code --wait}, it first waits until no bucket lacks its first recovery point. */
+    /** Returns the JSON answer, for which the targets are verified. With {@code --wait}, it first waits until no bucket lacks its first recovery point. */
     private <T> String fetch(AdminClient client, Call<T> call, Function<T, List<ProtectionAnswer>> buckets)
             throws Exception {
         if (waiting.isRequested()) {
@@ -75,7 +82,9 @@ public final class ProtectionCommand extends ConsoleCommand implements Callable<
                             + " left to copy",
                     err());
         }
-        return client.json(call);
+        Map<String, String> query = new HashMap<>(Map.of("verify", "true"));
+        maxAge.ifPresent(limit -> query.put("maxAge", limit.toSeconds() + "s"));
+        return client.json(call.with(query));
     }
 
     public static String table(List<ProtectionAnswer> buckets) {

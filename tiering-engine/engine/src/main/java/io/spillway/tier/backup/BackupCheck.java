@@ -5,15 +5,18 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -38,6 +41,7 @@ import io.spillway.line.pace.Backoff;
 import io.spillway.tier.targets.Target;
 import io.spillway.tier.targets.TargetCircuitBreaker;
 import io.spillway.tier.targets.Targets;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -210,6 +214,16 @@ public final class BackupCheck implements AutoCloseable {
         }
     }
 
+    /** Checks these targets now, and waits until they have answered or the timeout has passed. */
+    public void checkNow(Collection<String> names, Duration timeout) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        List<Thread> threads = names.stream().flatMap(name -> targets.find(name).stream())
+                .map(target -> checker(target).startAfterRunning(target)).toList();
+        for (Thread thread : threads) {
+            boolean _ = thread.join(Duration.ofNanos(deadline - System.nanoTime()));
+        }
+    }
+
     /** Waits for the checks that have started. */
     public void awaitRunning() throws InterruptedException {
         for (Thread thread : checkers.values().stream().flatMap(checker -> checker.thread.stream()).toList()) {
@@ -266,6 +280,7 @@ public final class BackupCheck implements AutoCloseable {
     /** The checks of one target, one at a time. */
     private final class Checker {
         private volatile Optional<Thread> thread = Optional.empty();
+        private final AtomicReference<@Nullable Thread> requested = new AtomicReference<>();
         private volatile Instant started = Instant.EPOCH;
         private volatile boolean unfinished;
         /** Counts the checks in a row that the target answered, but that skipped a bucket or left damage. */
@@ -287,6 +302,25 @@ public final class BackupCheck implements AutoCloseable {
                 unfinished = false;
                 thread = Optional.of(Thread.ofPlatform().daemon().name("backup-check-" + target.name())
                         .start(() -> run(target)));
+            }
+        }
+
+        /** Returns a check that has yet to begin. Callers share it, so a target that hangs collects no threads. */
+        Thread startAfterRunning(Target target) {
+            Thread next = Thread.ofPlatform().daemon().name("backup-check-" + target.name()).unstarted(() -> {
+                synchronized (this) {
+                    synchronized (requested) {
+                        requested.set(null);
+                    }
+                    thread = Optional.of(Thread.currentThread());
+                    run(target);
+                }
+            });
+            synchronized (requested) {
+                if (requested.compareAndSet(null, next)) {
+                    next.start();
+                }
+                return Objects.requireNonNull(requested.get());
             }
         }
 

@@ -7,6 +7,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -567,6 +568,11 @@ public final class TieringEngine implements AutoCloseable {
     public void checkBackups() throws InterruptedException {
         startBackupChecks();
         backupCheck.awaitRunning();
+    }
+
+    /** Lists the backups and wrapped keys of these targets now, and replaces what is missing. */
+    public void checkBackups(Collection<String> targets, Duration timeout) throws InterruptedException {
+        backupCheck.checkNow(targets, timeout);
     }
 
     private void startBackupChecks() {

@@ -3,7 +3,6 @@ package io.spillway.tier.evidence;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +19,7 @@ import java.util.stream.Stream;
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.history.ProtectionQueue;
 import io.spillway.cluster.api.history.ProtectionQueue.Standing;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.Shell;
@@ -71,7 +71,7 @@ public final class RecoveryClaims {
      *
      * @param recoveryPoint as {@link ProtectionQueue.Progress#recoveryPoint}; empty if it is withdrawn
      * @param backup when the backup was made that a restore would use
-     * @param verified when the target last showed that backup
+     * @param verified when the target last showed the backups and the wrapped keys
      * @param targets all that a restore would read
      * @param lost the versions that it would not bring, because they or their packs are damaged
      * @param lostKeys the first of those, each as {@code BUCKET/KEY}
@@ -151,10 +151,9 @@ public final class RecoveryClaims {
                 .flatMap(object -> BackupName.of(new CloudKey(object.key()))).map(BackupName::createdAt);
         Optional<BackupCheck.Verdict> verdict = target.map(check::verdict);
         Instant now = packs.clock().instant();
-        // An upload verifies its backup too. After a step of the clock, either time may be in the future.
-        Optional<Instant> verified = Stream
-                .concat(backup.stream(), verdict.flatMap(found -> found.checkedAt(bucket.ref())).stream())
-                .min(Comparator.comparing(time -> Duration.between(time, now).abs())).filter(_ -> backup.isPresent());
+        // An upload verifies only its own backup, and not the keys, so it counts only until the target's first check.
+        Optional<Instant> verified = backup
+                .map(made -> verdict.flatMap(found -> found.checkedAt(bucket.ref())).orElse(made));
         Survey survey = survey(bucket, state.position());
         Set<String> needed = new TreeSet<>(survey.targets);
         needed.add(name);
