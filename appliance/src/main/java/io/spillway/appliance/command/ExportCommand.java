@@ -13,6 +13,7 @@ import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cluster.api.verdict.CopyClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "export", description = {
@@ -33,6 +34,11 @@ final class ExportCommand extends ConsoleCommand implements Callable<Integer> {
             description = "A folder on the appliance's machine. It is created if it does not exist.")
     private String destination = "";
 
+    @Option(names = "--keep-folder-mode",
+            description = "Leave the permissions of DIR as they are, even if they admit users whom the source's folders"
+                    + " kept out.")
+    private boolean keepFolderMode;
+
     @Mixin
     private final TransferOptions transfer = new TransferOptions.Replacing();
 
@@ -40,8 +46,10 @@ final class ExportCommand extends ConsoleCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Map<String, Object> request = transfer.toRequestFields(source);
         request.put("folder", destination);
+        request.put("keepFolderMode", keepFolderMode);
         if (transfer.isLocal() && !destination.isEmpty()) {
             try {
+                request.put("created", !Files.exists(Path.of(destination)));
                 transfer.nameLocalFolder(request, "folder", Files.createDirectories(Path.of(destination)));
             } catch (IOException | InvalidPathException e) {
                 throw new RefusedException("the folder " + destination + " cannot be created: " + e);

@@ -82,14 +82,15 @@ public final class TransferRequests {
     }
 
     /**
-     * An export of the current objects of {@code bucket} under {@code prefix} to an absolute {@code folder}. The other
-     * fields are as for an import.
+     * An export of the current objects of {@code bucket} under {@code prefix} to an absolute {@code folder}. {@code keepFolderMode}
+     * leaves that folder as it is, even if it admits more users than the source's folders did. {@code created} says
+     * that the caller has just made it. The other fields are as for an import.
      */
     @Serdeable
     public record WantedExport(@Nullable String bucket, @Nullable String prefix, @Nullable String folder,
             @Nullable Long rate, @Nullable List<String> exclude, @Nullable Boolean overwrite,
             @Nullable Boolean checksum,
-            @Nullable String grant) {}
+            @Nullable String grant, @Nullable Boolean keepFolderMode, @Nullable Boolean created) {}
 
     /**
      * An offload of the files in the folder {@code source} that the policy of {@code bucket} would tier. {@code every}
@@ -184,12 +185,18 @@ public final class TransferRequests {
         List<String> excludes = validateExcludes(wanted.exclude());
         long rate = validateRate(wanted.rate());
         OptionalLong granted = verifyFolderGrant(wanted.grant(), folder);
-        if (granted.isEmpty()) {
-            transfers.destinations().create(folder);
+        Set<Option> options = options(wanted.overwrite(), wanted.checksum());
+        if (isSet(wanted.keepFolderMode())) {
+            directory.levels().require(FormatLevel.V27, "--keep-folder-mode");
+            options.add(Option.KEEP_FOLDER_MODE);
+        }
+        boolean created = (granted.isEmpty() && transfers.destinations().create(folder)) || isSet(wanted.created());
+        if (created && directory.levels().current().isAtLeast(FormatLevel.V27)) {
+            options.add(Option.NEW_FOLDER);
         }
         return jobs.plan(
                 new TransferRequest(new Route.ToFolder(transfers.destinations().admit(folder, granted)), account,
-                        bucket, prefix, excludes, options(wanted.overwrite(), wanted.checksum())),
+                        bucket, prefix, excludes, options),
                 Map.of(), rate);
     }
 

@@ -2,6 +2,7 @@ package io.spillway.transfer;
 
 import java.net.URI;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -55,7 +56,11 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
         /** Counts the bucket's default retention from each object's own date. From format level 25. */
         RETAIN_FROM_MTIME,
         /** Lets an offload enter snapshot folders. From format level 26. */
-        SNAPSHOTS
+        SNAPSHOTS,
+        /** The export's folder was created for it, and gets the permissions of the source's. From format level 27. */
+        NEW_FOLDER,
+        /** Leaves the export's folder as it is, even if it admits more users than the source. From format level 27. */
+        KEEP_FOLDER_MODE
     }
 
     /**
@@ -80,6 +85,14 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
 
     public TransferRequest withAcceptedLosses(Set<String> losses) {
         return new TransferRequest(route, account, bucket, prefix, excludes, options, offload, putBackPath, losses);
+    }
+
+    /** Returns whether the other request repeats this one. A repetition finds the folder that this one created. */
+    public boolean isRepeatedBy(TransferRequest other) {
+        Set<Option> asked = new HashSet<>(options);
+        asked.remove(Option.NEW_FOLDER);
+        return new TransferRequest(route, account, bucket, prefix, excludes, asked, offload, putBackPath,
+                other.acceptedLosses).equals(other);
     }
 
     /** Returns the kind of job: import, export or offload. */

@@ -294,6 +294,44 @@ class FolderImportIT {
         assertThat(sh(out, "stat -c %a open private").lines()).containsExactly("755", "700");
     }
 
+    /** Lists the files below a folder that a user without privileges can read, whatever lies above that folder. */
+    private static List<String> readableByOthers(Path folder) throws Exception {
+        return sh(folder, """
+                if [ "$(id -u)" = 0 ]; then
+                    find . -type f | setpriv --reuid 65534 --regid 65534 --clear-groups xargs grep -sl '' || true
+                else
+                    find . -type d ! -perm -001 -prune -o -type f -perm -004 -print
+                fi""").lines().sorted().toList();
+    }
+
+    @Test
+    void whatOnlyTheTopFolderOrAnAncestorProtectedStaysProtected() throws Exception {
+        sh(share, """
+                umask 022; mkdir -p alice/docs open/secret/deep; chmod 700 alice open/secret
+                echo 1 | tee alice/a alice/docs/b open/c open/secret/deep/d""");
+        sh(out, "umask 022; mkdir top below all deep used; echo 1 > used/theirs");
+        operator.ask("import", share.resolve("alice"), "tops/alice", "--wait");
+        operator.ask("import", share.resolve("open"), "tops/open", "--wait");
+
+        Map<String, String> exports = Map.of("top", "/alice", "below", "/alice/docs", "all", "", "deep",
+                "/open/secret/deep", "new", "/open");
+        for (var export : exports.entrySet()) {
+            operator.ask("export", "tops" + export.getValue(), out.resolve(export.getKey()), "--wait");
+        }
+
+        sh(out, "chmod 755 .");
+        assertThat(operator.findings(operator.exits(4, "export", "tops/alice", out.resolve("used"), "--wait")))
+                .contains("unwritable a", "unwritable docs/b");
+        assertThat(readableByOthers(out)).containsExactly("./all/open/c", "./new/c", "./used/theirs");
+        operator.ask("export", "tops/alice", out.resolve("used"), "--wait", "--keep-folder-mode");
+        assertThat(readableByOthers(out.resolve("used"))).contains("./a");
+
+        sh(share, "chmod 700 open");
+        operator.ask("import", share.resolve("open"), "tops/open", "--wait");
+        operator.ask("export", "tops/open", out.resolve("closed"), "--wait");
+        assertThat(readableByOthers(out.resolve("closed"))).isEmpty();
+    }
+
     @Test
     void aMistypedPrefixOrPatternIsNamed() throws Exception {
         assertThat(operator.refusal("import", share, "typos", "--wait")).contains("Is the share mounted?");

@@ -91,6 +91,11 @@ public final class Bucket {
                 .list(CONTEXT, name, new ListRequest(request.prefix() + relative + "/", "", "", 1)).objects().isEmpty();
     }
 
+    /** Returns the first object below a folder, given by its full key, apart from the folder's own. */
+    public Optional<ObjectStat> firstBelow(String folder) throws ObjectStoreException {
+        return store.list(CONTEXT, name, new ListRequest(folder, "", folder, 1)).objects().stream().findFirst();
+    }
+
     /** The key of a name; empty if it would be too long. */
     public Optional<ObjectKey> key(String relative) {
         try {

@@ -23,6 +23,7 @@ import io.spillway.transfer.folder.FileAcls;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.Posix;
+import io.spillway.transfer.folder.TopFolder;
 import io.spillway.transfer.folder.Xattrs;
 
 /** The folder of an export, and the folders that the export creates in it. Thread-safe. */
@@ -34,6 +35,7 @@ final class Destination {
     private final Set<Path> ownFolders;
     private final FolderObjects folderObjects;
     private final HardLinks links;
+    private final FolderGuards guards;
     private final String source;
     private final Optional<PutBack> putBack;
     private final int permissions;
@@ -48,9 +50,11 @@ final class Destination {
     /**
      * @param ownFolders the appliance's own folders, which may lie inside the root
      * @param source tells this export from others to the same root
+     * @param maxDefaultMode limits the root's permissions where they pass to what clients stored without a mode
      */
-    Destination(Path root, Set<Path> ownFolders, String source, FolderObjects folderObjects, Optional<PutBack> putBack)
-            throws IOException {
+    Destination(Path root, Set<Path> ownFolders, String source, FolderObjects folderObjects, Optional<PutBack> putBack,
+            FolderGuards guards, int maxDefaultMode) throws IOException {
+        this.guards = guards;
         this.source = source;
         this.putBack = putBack;
         this.root = root;
@@ -61,9 +65,10 @@ final class Destination {
         Map<String, String> xattrs = new Xattrs(root).readAll();
         permissionsWithoutAcl = FileAcls.narrow(mode, xattrs);
         // The group bits of a POSIX ACL are its mask, which is safe only for files that inherit an ACL.
-        permissions = xattrs.containsKey(FileAcls.POSIX) && !xattrs.containsKey(FileAcls.POSIX_DEFAULT)
-                ? permissionsWithoutAcl
-                : mode;
+        permissions = maxDefaultMode
+                & (xattrs.containsKey(FileAcls.POSIX) && !xattrs.containsKey(FileAcls.POSIX_DEFAULT)
+                        ? permissionsWithoutAcl
+                        : mode);
         sharesSyncs = Set.of("ext4", "xfs").contains(Files.getFileStore(root).type())
                 && !System.getProperty("os.version").matches("([2-4]|5\\.[0-7])\\..*");
     }
@@ -87,6 +92,10 @@ final class Destination {
     String temporaryName(Path path) {
         String owner = putBack.isPresent() ? "/" + source : "";
         return ".spillway-" + UUID.nameUUIDFromBytes((FileNames.name(path) + owner).getBytes(StandardCharsets.UTF_8));
+    }
+
+    FolderGuards guards() {
+        return guards;
     }
 
     HardLinks links() {
@@ -151,7 +160,7 @@ final class Destination {
             Files.deleteIfExists(parent.handle().resolve(temporary));
             parent.createPrivate(temporary);
             try (OpenFolder created = OpenFolder.open(folder.resolveSibling(temporary))) {
-                initialize(created.handle(), stored, file);
+                initialize(created.handle(), stored, file, guards.findTopFolderAt(folder, file));
                 parent.renameWithoutReplacing(temporary, folder);
                 putBack.ifPresent(job -> job.recordCreated(folder));
             } catch (IOException e) {
@@ -161,8 +170,11 @@ final class Destination {
         }
     }
 
-    private void initialize(Path folder, Optional<ExportedFile> stored, ExportedFile file) throws IOException {
-        if (stored.isPresent()) {
+    private void initialize(Path folder, Optional<ExportedFile> stored, ExportedFile file, Optional<TopFolder> top)
+            throws IOException {
+        if (top.isPresent() && stored.filter(object -> object.attributes().isFromImport()).isEmpty()) {
+            ExportedAttributes.applyTopFolder(folder, top.get());
+        } else if (stored.isPresent()) {
             boolean _ = stored.get().setAttributes(folder, /* isNew= */ true);
             if (!Posix.mayAccess(folder, Posix.R_OK | Posix.W_OK | Posix.X_OK)) {
                 // The comparison sets the final mode, after the folder is filled.
@@ -172,6 +184,11 @@ final class Destination {
             // The import would have stored a folder that had an ACL.
             ExportedAttributes.removeAcls(folder);
             ExportedAttributes.setMode(folder, permissionsWithoutAcl);
+            TopFolder above = file.attributes().topFolder().orElseThrow();
+            if (!above.isPublic() && putBack.isEmpty()) {
+                // Otherwise the owner of a private folder could not enter its subfolders.
+                boolean _ = ExportedAttributes.trySetOwner(folder, above.uid(), above.gid());
+            }
         } else {
             ExportedAttributes.setMode(folder, permissions);
         }

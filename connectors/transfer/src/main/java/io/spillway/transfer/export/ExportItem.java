@@ -2,6 +2,8 @@ package io.spillway.transfer.export;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -143,6 +145,11 @@ final class ExportItem implements Item {
         tally.add(Count.TOTAL, object.size());
         if (isForbidden(file)) {
             tally.report(Kind.UNWRITABLE, name, "it would be inside a folder of the appliance");
+            return Optional.empty();
+        }
+        if (destination.guards().wouldExpose(file)) {
+            tally.report(Kind.UNWRITABLE, name, "the destination is open to users whom the source's folders may have"
+                    + " kept out; export to a new folder, run chmod go-rwx on this one, or add --keep-folder-mode");
             return Optional.empty();
         }
         Optional<FileStatus> existing = file.existing(realFolders);
@@ -358,6 +365,14 @@ final class ExportItem implements Item {
         tally.add(Count.TOTAL, object.size());
         try {
             destination.links().deleteIndex();
+            if (isMarkerOfTopFolder(file)) {
+                tally.add(Count.IDENTICAL, object.size());
+                return;
+            }
+            if (export.putBack.isEmpty() && !isForbidden(file)) {
+                // An import may have recorded a narrower top folder for a file that is unchanged.
+                destination.guards().protect(file);
+            }
             Optional<FileStatus> existing = isForbidden(file) ? Optional.empty() : finalizeAndStat(file, tally);
             Optional<String> difference = existing.isEmpty()
                     ? Optional.empty()
@@ -386,6 +401,13 @@ final class ExportItem implements Item {
             reportUnreadable(e, tally);
         }
         tally.add(Count.DIFFERENT, object.size());
+    }
+
+    /** A client's marker must not open the folder that takes the place of an import's top folder. */
+    private boolean isMarkerOfTopFolder(ExportedFile file) throws ObjectStoreException {
+        return file.type() == FileStatus.FOLDER && !file.attributes().isFromImport()
+                && Files.isDirectory(file.path(), LinkOption.NOFOLLOW_LINKS)
+                && export.findTopFolder(name.endsWith("/") ? name : name + "/").isPresent();
     }
 
     /**

@@ -51,12 +51,15 @@ final class ExportWriter implements Closeable {
      */
     boolean write(ExportedFile file, ObjectContent content, Throttle throttle)
             throws IOException, ObjectStoreException {
+        destination.guards().protect(file);
         if (file.type() == FileStatus.FOLDER) {
             destination.createFolders(file.path(), file);
             return true;
         }
         if (!unpublished.containsKey(file.folder())) {
             destination.createFolders(file.folder(), file);
+            // A file of another import may have created the folder since the first call.
+            destination.guards().protect(file);
         }
         OpenFolder folder = enter(file.folder());
         Path temporary = folder.handle().resolve(file.temporaryName());

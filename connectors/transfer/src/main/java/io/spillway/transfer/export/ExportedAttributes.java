@@ -21,6 +21,7 @@ import io.spillway.transfer.folder.FileMetadata;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.folder.StoredAttributes;
+import io.spillway.transfer.folder.TopFolder;
 import io.spillway.transfer.folder.Xattrs;
 
 /**
@@ -40,6 +41,7 @@ final class ExportedAttributes {
     private final boolean knowsAcls;
     private final boolean fromEarlierRelease;
     private final boolean fromImport;
+    private final Optional<TopFolder> topFolder;
     private final boolean trusted;
     /** This mode is safe without ACLs. */
     private final int narrowMode;
@@ -57,6 +59,7 @@ final class ExportedAttributes {
         fromEarlierRelease = stored.isEmpty() && userMetadata.containsKey("mode")
                 && userMetadata.containsKey("file-permissions") && !userMetadata.containsKey("write-id");
         fromImport = stored.isPresent() || fromEarlierRelease;
+        topFolder = fromImport ? Optional.of(imported.topFolder().orElse(TopFolder.UNKNOWN)) : Optional.empty();
         knowsAcls = stored.isPresent() && !imported.omitsAcls();
         boolean unchanged = imported.mode().filter(mode -> (mode & FileStatus.TYPE) == type).isPresent()
                 && imported.agreesWith(metadata);
@@ -87,6 +90,11 @@ final class ExportedAttributes {
 
     boolean isFromImport() {
         return fromImport;
+    }
+
+    /** Returns empty for an object that a client wrote. */
+    Optional<TopFolder> topFolder() {
+        return topFolder;
     }
 
     boolean isSparse() {
@@ -204,6 +212,27 @@ final class ExportedAttributes {
         return Optional.ofNullable(present.get(FileAcls.SMB));
     }
 
+    static void restrictToOwner(Path folder) throws IOException {
+        Optional<String> descriptor = removeAcls(folder);
+        setMode(folder, 0700);
+        if (descriptor.isPresent()) {
+            new Xattrs(folder).set(FileAcls.SMB, FileAcls.toSmbOwnerOnly(descriptor.get()));
+        }
+    }
+
+    /** Gives a new, empty folder the owner, mode and ACLs of a top folder, or fewer permissions where it cannot. */
+    static void applyTopFolder(Path folder, TopFolder top) throws IOException {
+        boolean hasGroup = trySetOwner(folder, -1, top.gid());
+        var _ = removeAcls(folder);
+        // The export has to fill the folder, so its owner always has full access.
+        int ownerOnly = (top.mode() & ~077) | 0700;
+        setMode(folder, ownerOnly | top.bitsAllowedIn(TopFolder.read(folder, 0)));
+        if (hasGroup && !top.acls().entrySet().stream().allMatch(acl -> trySet(folder, acl.getKey(), acl.getValue()))) {
+            restrictToOwner(folder);
+        }
+        boolean _ = trySetOwner(folder, top.uid(), -1);
+    }
+
     private void setXattrs(Path file, Predicate<String> selected) {
         xattrs.forEach((name, value) -> {
             // The comparison reports what is missing.
@@ -224,7 +253,7 @@ final class ExportedAttributes {
         Files.setAttribute(handle, "unix:mode", mode);
     }
 
-    private static boolean trySetOwner(Path file, int uid, int gid) throws IOException {
+    static boolean trySetOwner(Path file, int uid, int gid) throws IOException {
         try {
             if (uid != -1 || gid != -1) {
                 Posix.setOwner(file, uid, gid);

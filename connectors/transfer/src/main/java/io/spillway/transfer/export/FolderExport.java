@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -36,8 +37,11 @@ import io.spillway.transfer.TransferRequest.Folder;
 import io.spillway.transfer.TransferRequest.Option;
 import io.spillway.transfer.bucket.Bucket;
 import io.spillway.transfer.folder.AllowedFolders;
+import io.spillway.transfer.folder.FileAttributes;
+import io.spillway.transfer.folder.FileMetadata;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.Posix;
+import io.spillway.transfer.folder.TopFolder;
 
 /** Copies the current objects of a bucket into a folder, with their times, modes and owners. Deletes nothing there. */
 public final class FolderExport implements Transfer {
@@ -104,7 +108,47 @@ public final class FolderExport implements Transfer {
     }
 
     @Override
-    public void prepare() {}
+    public void prepare() throws TransferException, ObjectStoreException {
+        Optional<TopFolder> top = request.has(Option.NEW_FOLDER) && !request.has(Option.KEEP_FOLDER_MODE)
+                ? findTopFolder("")
+                : Optional.empty();
+        try (OpenFolder root = OpenFolder.open(allowed.open(folder))) {
+            if (top.isPresent() && FolderGuards.isEmpty(root.path())) {
+                ExportedAttributes.applyTopFolder(root.handle(), top.get());
+            }
+        } catch (IOException e) {
+            throw unreachable(e);
+        }
+    }
+
+    /** Returns the top folder of an import into this relative folder, as the first object in it records it. */
+    Optional<TopFolder> findTopFolder(String relative) throws ObjectStoreException {
+        String prefix = request.prefix() + relative;
+        return bucket.firstBelow(prefix).flatMap(FileAttributes::storedIn).flatMap(FileAttributes::topFolder)
+                .filter(top -> top.depth() == TopFolder.depthOf(prefix));
+    }
+
+    /** A put-back returns files to the share that has always protected them. */
+    private FolderGuards createGuards(Path root) throws IOException, ObjectStoreException {
+        List<TopFolder> ancestors = new ArrayList<>();
+        String prefix = request.prefix();
+        for (int slash = prefix.indexOf('/'); slash >= 0; slash = prefix.indexOf('/', slash + 1)) {
+            bucket.current(new ObjectKey(prefix.substring(0, slash + 1))).flatMap(FolderExport::permissionsOf)
+                    .ifPresent(ancestors::add);
+        }
+        return new FolderGuards(root, prefix, ancestors, putBack.isPresent() || request.has(Option.KEEP_FOLDER_MODE)
+                ? FolderGuards.RootPolicy.KEEP
+                : FolderGuards.RootPolicy.of(root));
+    }
+
+    /** The mode in the user metadata already grants no more than the folder's ACL. */
+    private static Optional<TopFolder> permissionsOf(ObjectStat folder) {
+        FileMetadata metadata = FileMetadata.read(folder.attributes().metadata(), /* folder= */ true);
+        return metadata.mode()
+                .map(mode -> new TopFolder(0, mode & 0777, metadata.uid().orElse(-1), metadata.gid().orElse(-1),
+                        Map.of()))
+                .or(() -> FileAttributes.storedIn(folder).map(_ -> TopFolder.UNKNOWN));
+    }
 
     /** A put-back cannot replace a file by a link, so it indexes the names that exist before it writes the others. */
     @Override
@@ -123,11 +167,12 @@ public final class FolderExport implements Transfer {
     }
 
     @Override
-    public Items items(String after, Excludes excludes) throws TransferException {
+    public Items items(String after, Excludes excludes) throws TransferException, ObjectStoreException {
         Path root = allowed.open(folder);
         Destination destination;
         try {
-            destination = new Destination(root, allowed.ownFolders(), request.source(), this::find, putBack);
+            destination = new Destination(root, allowed.ownFolders(), request.source(), this::find, putBack,
+                    createGuards(root), request.has(Option.NEW_FOLDER) ? 0700 : 0777);
         } catch (IOException e) {
             throw unreachable(e);
         }

@@ -68,18 +68,21 @@ public record AllowedFolders(String setting, Supplier<List<Path>> roots, Supplie
         }
     }
 
-    /** Creates the destination of an export if it is allowed and its parent exists. */
-    public void create(String text) throws Refused {
+    /** Creates the destination of an export if it is allowed, and returns whether it was missing. */
+    public boolean create(String text) throws Refused {
         if (text.startsWith("/") && text.indexOf('\0') < 0) {
             Path path = allowed(text, /* granted= */ false);
-            Path _ = callWithTimeout(path, () -> {
+            return callWithTimeout(path, () -> {
                 try {
-                    return Files.createDirectories(path);
+                    boolean missing = !Files.exists(path);
+                    Files.createDirectories(path);
+                    return missing;
                 } catch (IOException e) {
                     throw new Refused("the appliance cannot create the folder " + text + " (" + Posix.reason(e) + ")");
                 }
             });
         }
+        return false;
     }
 
     private Path allowed(String text, boolean granted) throws Refused {

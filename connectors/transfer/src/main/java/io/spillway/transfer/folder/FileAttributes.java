@@ -39,6 +39,7 @@ public record FileAttributes(Map<String, String> fields, Map<String, String> xat
     private static final String LINKS = "links";
     private static final String SCOPE = "scope";
     private static final String SPARSE = "sparse";
+    private static final String TOP = "top";
     private static final String OMITTED_ACLS = "omitted-acls";
     private static final String OMITTED_XATTRS = "omitted-xattrs";
 
@@ -115,8 +116,8 @@ public record FileAttributes(Map<String, String> fields, Map<String, String> xat
     }
 
     /** @param prefix of the import, so that two imports of one share are not linked to each other */
-    String encode(String prefix, boolean sparse) {
-        StringJoiner words = new StringJoiner(" ");
+    String encode(String prefix, TopFolder top, boolean sparse) {
+        StringJoiner words = new StringJoiner(" ").add(TOP + "=" + top.encode());
         fields.forEach((name, value) -> words.add(name + "=" + value));
         if (fields.containsKey(INODE)) {
             words.add(SCOPE + "=" + digest(prefix));
@@ -187,6 +188,11 @@ public record FileAttributes(Map<String, String> fields, Map<String, String> xat
     /** All names of a file have the same result. Other files may have it too, since inode numbers are reused. */
     public Optional<String> linkIdentity() {
         return Optional.ofNullable(fields.get(INODE)).map(inode -> fields.get(SCOPE) + "-" + inode);
+    }
+
+    /** Returns empty for an object that an earlier release imported. */
+    public Optional<TopFolder> topFolder() {
+        return Optional.ofNullable(fields.get(TOP)).map(TopFolder::decode);
     }
 
     public int links() {

@@ -41,11 +41,6 @@ import io.spillway.transfer.folder.FolderWalk.Entry;
 
 /** Copies a folder into a bucket. Each object gets its file's modification time as its last-modified time. */
 public final class FolderImport implements Transfer {
-    /**
-     * Read and search for group and others. A folder that denies more of these than the root is kept, or an export
-     * would open it.
-     */
-    private static final int GROUP_OTHER_READ_SEARCH = 0055;
     /** A worker reads a batch's files sequentially, so larger batches would not hide a share's latency. */
     private static final int BATCH_FILES = 128;
     /** Clashes are held in memory. The next import reports further ones. */
@@ -63,6 +58,8 @@ public final class FolderImport implements Transfer {
     private final AllowedFolders allowed;
     final DirectImport direct;
     private volatile boolean sawReads;
+    /** Each walk reads it again. */
+    private volatile TopFolder topFolder = TopFolder.UNKNOWN;
 
     public FolderImport(TransferRequest request, Folder folder, AllowedFolders allowed, Bucket bucket,
             BucketWriter writer, Forecast forecast, Throttle throttle, DirectTargets targets) {
@@ -94,19 +91,27 @@ public final class FolderImport implements Transfer {
         } catch (IOException e) {
             throw new TransferException.Refused(unreadable(e));
         }
-        notices.addAll(checkRootAcl());
+        notices.addAll(checkTopFolder());
         return notices;
     }
 
-    public List<Notice> checkRootAcl() throws TransferException {
+    public List<Notice> checkTopFolder() throws TransferException {
         try {
-            return FileAcls.select(new Xattrs(allowed.open(folder)).readAll()).isEmpty()
-                    ? List.of()
-                    : List.of(new Notice("The ACL of " + folder.path()
-                            + " itself is not copied; set it on the folder to which you export.", false));
+            return readTopFolder().hasOversizedAcls()
+                    ? List.of(new Notice("The ACL of " + folder.path() + " itself is too large to be copied. An export"
+                            + " gives its folder a mode that grants no more; set the ACL there yourself.", false))
+                    : List.of();
         } catch (IOException e) {
             throw new TransferException.Refused(unreadable(e));
         }
+    }
+
+    private TopFolder readTopFolder() throws IOException, TransferException {
+        return TopFolder.read(allowed.open(folder), TopFolder.depthOf(request.prefix()));
+    }
+
+    TopFolder topFolder() {
+        return topFolder;
     }
 
     private String unreadable(IOException e) {
@@ -122,17 +127,11 @@ public final class FolderImport implements Transfer {
     @Override
     public Items items(String after, Excludes excludes) throws TransferException {
         FolderWalk walk = walk(after, excludes);
-        int rootMode;
-        try {
-            rootMode = FileStatus.of(allowed.open(folder)).mode();
-        } catch (IOException e) {
-            throw new TransferException.Unreachable(unreadable(e));
-        }
         Items entries = () -> {
             Optional<Entry> entry = walk.next();
             if (entry.isPresent()) {
                 throttle.throwIfStopped();
-                return Optional.of(item(entry.get(), rootMode));
+                return Optional.of(item(entry.get()));
             }
             requireMounted();
             return Optional.empty();
@@ -142,6 +141,7 @@ public final class FolderImport implements Transfer {
 
     public FolderWalk walk(String after, Excludes excludes) throws TransferException {
         try {
+            topFolder = readTopFolder().withoutOversizedAcls();
             return new FolderWalk(allowed.open(folder), after, excludes, allowed.ownFolders(), FolderWalk.BATCH);
         } catch (IOException e) {
             throw new TransferException.Unreachable(unreadable(e));
@@ -177,7 +177,7 @@ public final class FolderImport implements Transfer {
         sawReads = true;
     }
 
-    private Item item(Entry entry, int rootMode) throws TransferException {
+    private Item item(Entry entry) throws TransferException {
         return switch (entry) {
             case Entry.LeftOut(String name, Kind kind, String detail) -> {
                 requireMounted();
@@ -185,12 +185,20 @@ public final class FolderImport implements Transfer {
             }
             case Entry.Found found when found.status().type() == FileStatus.FOLDER && !found.emptyFolder()
                     && bucket.key(found.name()).isPresent()
-                    && !request.has(Option.ALL_FOLDERS) && (rootMode & ~found.status()
-                            .mode() & GROUP_OTHER_READ_SEARCH) == 0 ->
+                    && !request.has(Option.ALL_FOLDERS) && !guardsMoreThanTopFolder(found.status()) ->
                 new OptionalFolder(new ImportedFile(this, found, bucket.key(found.name()).orElseThrow(),
                         Optional.empty()));
             case Entry.Found found -> itemOf(found, Optional.empty());
         };
+    }
+
+    /** An export would open such a folder to more users, unless it has an object. */
+    private boolean guardsMoreThanTopFolder(FileStatus subfolder) {
+        TopFolder top = topFolder;
+        boolean restricted = (subfolder.mode() & TopFolder.READ_AND_SEARCH) != TopFolder.READ_AND_SEARCH;
+        return (top.mode() & ~subfolder.mode() & TopFolder.READ_AND_SEARCH) != 0
+                || (restricted && (subfolder.uid() != top.uid() || subfolder.gid() != top.gid()
+                        || !top.acls().isEmpty()));
     }
 
     /** Returns the item that stores an entry as an object: locally, or by the move for which an offload selected it. */

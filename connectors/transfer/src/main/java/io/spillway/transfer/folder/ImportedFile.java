@@ -360,6 +360,11 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
         if (file.type() != FileStatus.LINK && object.size() != file.length()) {
             return Optional.of("size");
         }
+        if (FileAttributes.storedIn(object).flatMap(FileAttributes::topFolder)
+                .filter(top -> top.depth() == job.topFolder().depth() && top.isOutdatedBy(job.topFolder()))
+                .isPresent()) {
+            return Optional.of("permissions of the top folder");
+        }
         Optional<String> attribute;
         try {
             attribute = readAttributes().findDifference(file, object);
@@ -433,7 +438,8 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
             metadata.putAll(source.metadata());
         }
         return new ObjectAttributes(Map.of("content-type", FileMetadata.contentType(name(), file)), metadata)
-                .withSystem(ImportedAttributes.NAME, Optional.of(kept.encode(job.request.prefix(), source.isSparse())));
+                .withSystem(ImportedAttributes.NAME,
+                        Optional.of(kept.encode(job.request.prefix(), job.topFolder(), source.isSparse())));
     }
 
     @Override

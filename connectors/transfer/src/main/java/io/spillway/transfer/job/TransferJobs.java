@@ -94,7 +94,7 @@ public final class TransferJobs extends JobRunner<TransferJob> {
             throws JobRefusedException, ObjectStoreException {
         shares.requireNoConflict(request);
         Optional<TransferJob> same = list().stream().filter(job -> job.state() == JobState.RUNNING
-                && job.request().withAcceptedLosses(request.acceptedLosses()).equals(request)
+                && job.request().isRepeatedBy(request)
                 && store.credentials(job.id()).equals(credentials)).findAny();
         if (same.isPresent()) {
             return rate == 0 ? same.get() : setRateLimit(same.get().id(), rate);

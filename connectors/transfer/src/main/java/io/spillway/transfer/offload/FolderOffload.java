@@ -78,7 +78,7 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
                     + " was deleted; end the schedule with spillway bucket source remove");
         }
         List<Notice> notices = new ArrayList<>(targets.check(request, policy()));
-        notices.addAll(copier.checkRootAcl());
+        notices.addAll(copier.checkTopFolder());
         for (Rule rule : policy().policy().rules()) {
             String name = "Rule \"" + rule.name() + "\" ";
             boolean asksFolders = rule.when().folderDepths().findAny().isPresent();

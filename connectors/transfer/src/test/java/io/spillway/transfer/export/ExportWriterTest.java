@@ -21,6 +21,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ImportedAttributes;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectRef;
@@ -44,6 +45,8 @@ class ExportWriterTest {
     private Path elsewhere;
     private Optional<PutBack> putBack = Optional.empty();
 
+    private FolderGuards.RootPolicy rootPolicy = FolderGuards.RootPolicy.KEEP;
+
     private record Empty(ObjectStat stat) implements ObjectContent {
         @Override
         public void select(ObjectContent.ByteRange range) {}
@@ -62,7 +65,8 @@ class ExportWriterTest {
     }
 
     private Destination destination() throws IOException {
-        return new Destination(root, Set.of(), "files", _ -> Optional.empty(), putBack);
+        return new Destination(root, Set.of(), "files", _ -> Optional.empty(), putBack,
+                new FolderGuards(root, "", List.of(), rootPolicy), 0777);
     }
 
     private void write(ExportWriter writer, String name) throws Exception {
@@ -110,6 +114,16 @@ class ExportWriterTest {
             setFileSystemUser(0);
         }
         assertThat(modes).containsExactly(0600, 0644, 0600);
+    }
+
+    @Test
+    void whatAnEarlierReleaseImportedGoesIntoAPrivateFolder() throws Exception {
+        Files.setAttribute(root, "unix:mode", 0755);
+        rootPolicy = FolderGuards.RootPolicy.of(root);
+        try (ExportWriter writer = open()) {
+            write(writer, "a", ObjectStat.ObjectAttributes.NONE.withSystem(ImportedAttributes.NAME, Optional.of("")));
+        }
+        assertThat(FileStatus.of(root).mode() & 0777).isEqualTo(0700);
     }
 
     @Test

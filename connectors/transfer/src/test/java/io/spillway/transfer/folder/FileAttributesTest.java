@@ -38,7 +38,7 @@ class FileAttributesTest {
 
     private static ObjectStat importFile(FileStatus status, FileAttributes attributes, ObjectKey key) {
         var stored = new ObjectStat.ObjectAttributes(Map.of(), FileMetadata.write(attributes.narrow(status)))
-                .withSystem(ImportedAttributes.NAME, Optional.of(attributes.encode("", false)));
+                .withSystem(ImportedAttributes.NAME, Optional.of(attributes.encode("", TopFolder.UNKNOWN, false)));
         return new ObjectStat(ObjectRef.current(new ContainerName("files"), key).atVersion(VersionId.NULL),
                 Optional.empty(), 0, "", Instant.EPOCH, stored, Tags.NONE, List.of(), new StoragePolicyName("SINGLE"),
                 ObjectStat.STANDARD, List.of(), ObjectLock.NONE);
@@ -86,7 +86,7 @@ class FileAttributesTest {
         ObjectStat object = importFile(status, attributes, KEY);
 
         assertThat(object.attributes().metadata()).containsEntry("mode", "100600");
-        assertThat(FileAttributes.storedIn(object)).contains(attributes);
+        assertThat(FileAttributes.storedIn(object).orElseThrow().fields()).containsAllEntriesOf(attributes.fields());
         assertThat(attributes.omitsAcls()).isTrue();
         assertThat(attributes.xattrs()).containsOnlyKeys("user.a");
     }
