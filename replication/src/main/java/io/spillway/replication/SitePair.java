@@ -32,7 +32,6 @@ import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.cluster.registry.SyncRecord;
 import io.spillway.replication.failover.DivergentWrites;
 import io.spillway.replication.failover.FollowerRoleView;
-import io.spillway.replication.protocol.DivergenceQuery;
 import io.spillway.replication.protocol.Message;
 import io.spillway.replication.settings.SettingsSync;
 import io.spillway.replication.site.BucketSelector;
@@ -360,7 +359,7 @@ public final class SitePair implements AutoCloseable {
         }
         var packs = new SharedPacks(siteContext);
         Assessment assessment = SiteClaims.UNPAIRED.assess(siteContext.clock().instant())
-                .examined(SiteClaims.NO_SHARED_OBJECTS, 1, former == null || isPeerDeclaredLost(former)
+                .examined(SiteClaims.NO_SHARED_OBJECTS, 1, former == null || former.roles().isPeerDeclaredLost()
                         ? List.of()
                         : site.flatMap(packs::describeRisk).stream().toList())
                 .accepting(accepted);
@@ -377,13 +376,6 @@ public final class SitePair implements AutoCloseable {
         if (former != null) {
             sites.remove();
         }
-    }
-
-    /** A restore and a forced promotion have named the loss of the peer already, unless it has returned since. */
-    private static boolean isPeerDeclaredLost(ReplicationSession current) throws IOException {
-        var all = new DivergenceQuery(Optional.empty(), Optional.empty(), "", Optional.empty());
-        return current.roles().site().role() == Role.RESTORED
-                || !current.leftBehind().unreportedBuckets(all).isEmpty();
     }
 
     /**

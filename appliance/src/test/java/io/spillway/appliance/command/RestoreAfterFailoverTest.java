@@ -21,10 +21,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 @Tag("slow")
 class RestoreAfterFailoverTest extends SharedTargetScenario {
     /** Returns what the takeover says. */
-    private List<String> failOver(String... acceptedByUnpairing) throws Exception {
+    private List<String> failOver() throws Exception {
         primary.close();
         var _ = following.promote(true, List.of());
-        following.unpair(List.of(acceptedByUnpairing));
+        following.unpair(List.of());
         return secondary.routes().targets().takeOver("cold").details();
     }
 
@@ -175,7 +175,7 @@ class RestoreAfterFailoverTest extends SharedTargetScenario {
     void aKeptCopyDoesNotHideTheFormerOwnersLaterChanges() throws Exception {
         leading.stopReplicating(List.of("hot-1", "hot-2"));
         tier(primary, "hot-1", "later", "cold");
-        failOver("shared-objects");
+        failOver();
         tier(secondary, "hot-1", "own", "cold");
         backUp(secondary, "cold");
 

@@ -49,6 +49,42 @@ class SharedTargetLossesTest extends SharedTargetScenario {
     }
 
     @Test
+    void aPrimaryThatRestartsAfterASwitchoverStillGuardsThePacksOfItsSilentPeer() throws Exception {
+        var _ = following.promote(false, List.of("unreplicated-buckets"));
+        restartPromotedSiteAlone();
+
+        assertThatThrownBy(() -> following.unpair(List.of())).hasMessageContaining("--accept shared-objects");
+    }
+
+    @Test
+    void aForcedPromotionIsRememberedAcrossARestart() throws Exception {
+        leading.close();
+        var _ = following.promote(true, List.of());
+        restartPromotedSiteAlone();
+
+        following.unpair(List.of());
+
+        assertThat(following.site()).isEmpty();
+    }
+
+    @Test
+    void aLostSiteThatHasReturnedIsGuardedAgain() throws Exception {
+        leading.close();
+        var _ = following.promote(true, List.of());
+        leading = primary.pair(first.cluster());
+        await(() -> !leading.isPrimary() && leading.recoveryPoint().isPresent());
+        restartPromotedSiteAlone();
+
+        assertThatThrownBy(() -> following.unpair(List.of())).hasMessageContaining("--accept shared-objects");
+    }
+
+    private void restartPromotedSiteAlone() throws Exception {
+        leading.close();
+        following.close();
+        following = secondary.pair(second.cluster());
+    }
+
+    @Test
     void aSecondaryThatIsDroppedForItsBacklogKeepsItsPacks() throws Exception {
         ContainerRef bucket = primary.engine().findContainer(new ContainerName("hot-1")).orElseThrow().ref();
         var _ = leading.verify();

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 /** Two sites share an encrypted target, and only the buckets hot-* are replicated. */
 abstract class SharedTargetScenario extends DisasterScenario {
     final NodeIdentity first = NodeIdentity.fresh(Clock.systemUTC());
+    final NodeIdentity second = NodeIdentity.fresh(Clock.systemUTC());
     TierOnDisk primary;
     TierOnDisk secondary;
     SitePair leading;
@@ -27,7 +28,6 @@ abstract class SharedTargetScenario extends DisasterScenario {
 
     @BeforeEach
     void pair() throws Exception {
-        NodeIdentity second = NodeIdentity.fresh(Clock.systemUTC());
         primary = start("a", first);
         secondary = start("b", second);
         addTarget(primary, "cold", "encryption", "on");

@@ -59,6 +59,7 @@ public final class SiteRoles {
     private final TargetClaims claims;
     private final SiteTimeline timeline;
     private final WithheldShreds shreds;
+    private final LostPeerMark lostPeer;
     private final Duration peerTimeout;
     private final Instant confirmationDeadline;
     private volatile boolean roleConfirmed;
@@ -92,6 +93,7 @@ public final class SiteRoles {
         this.claims = claims;
         this.timeline = timeline;
         this.shreds = new WithheldShreds(siteContext);
+        this.lostPeer = new LostPeerMark(siteContext);
         this.peerTimeout = peerTimeout;
         this.confirmationDeadline = siteContext.clock().instant().plus(confirmationTimeout);
         this.roleApplied = confirmationTimeout.isZero();
@@ -132,8 +134,16 @@ public final class SiteRoles {
         return Optional.ofNullable(lastContact);
     }
 
-    public void recordContact() {
+    public void recordContact() throws IOException {
         lastContact = siteContext.clock().instant();
+        if (lostPeer.isSet()) {
+            lostPeer.set(false);
+        }
+    }
+
+    /** Returns whether a restore or a forced promotion has named the loss of the peer, which has not returned since. */
+    public boolean isPeerDeclaredLost() throws IOException {
+        return site().role() == Role.RESTORED || lostPeer.isSet();
     }
 
     /** Records that the peer is a secondary: only a secondary polls for requests, or sends none for a long time. */
@@ -496,6 +506,7 @@ public final class SiteRoles {
         Site site = site();
         // The peer may have accepted an offer without this site learning of it.
         long next = Math.max(site.epoch() + (offered ? 1 : 0), peerEpoch) + 1;
+        lostPeer.set(!otherTalks);
         if (site.role() == Role.WRITES) {
             // The peer may have been promoted too. The higher epoch makes it the secondary when it returns.
             claims.recordClaims(next);
