@@ -1,9 +1,10 @@
 package io.spillway.appliance.command;
 
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -11,15 +12,11 @@ import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.tier.pack.CompressedFile;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 class InlineBackupTest extends DisasterScenario {
     private TierOnDisk node;
-
-    @TempDir
-    private Path scratch;
 
     @BeforeEach
     void startWithAPlainTarget() throws Exception {
@@ -42,10 +39,12 @@ class InlineBackupTest extends DisasterScenario {
         for (Path file : files("cold", "/backups/")) {
             // A folder target appends a trailer of 40 bytes to each object.
             byte[] stored = Files.readAllBytes(file);
-            Path plain = Files.write(scratch.resolve("backup"), Arrays.copyOf(stored, stored.length - 40));
-            CompressedFile.decompress(plain);
-            if (Files.readString(plain, StandardCharsets.ISO_8859_1).contains("the text of " + key + ".")) {
-                return true;
+            try (InputStream plain = CompressedFile
+                    .decompress(new ByteArrayInputStream(stored, 0, stored.length - 40))) {
+                if (new String(plain.readAllBytes(), StandardCharsets.ISO_8859_1)
+                        .contains("the text of " + key + ".")) {
+                    return true;
+                }
             }
         }
         return false;

@@ -83,8 +83,8 @@ public final class MigratingRebuild implements DirectoryRebuild {
     }
 
     @Override
-    public boolean lacksInline(ContainerRef container) {
-        return rebuild.lacksInline(container);
+    public boolean mayFillInline(ContainerRef container, String fingerprint, long sequence, Instant createdAt) {
+        return rebuild.mayFillInline(container, fingerprint, sequence, createdAt);
     }
 
     @Override

@@ -1,12 +1,9 @@
 package io.spillway.tier.encryption;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.Optional;
 import javax.crypto.SecretKey;
@@ -75,11 +72,10 @@ public final class DecryptingReader {
             return (_, fetched) -> fetched;
         }
         EncryptedObject object = new EncryptedObject(pack, unwrapDataKey(wrapped.get(), pack));
-        return (entry, fetched) -> decrypt(pack, object, entry, fetched);
+        return (entry, fetched) -> decrypt(pack, object, section(entry), fetched);
     }
 
-    private static InputStream decrypt(CloudKey pack, EncryptedObject object, PackEntry entry, InputStream fetched) {
-        Sections section = section(entry);
+    private static InputStream decrypt(CloudKey pack, EncryptedObject object, Sections section, InputStream fetched) {
         byte[] stored = section.newCiphertextBuffer();
         byte[] clear = section.newPlaintextBuffer();
         return new BlockInput() {
@@ -87,7 +83,7 @@ public final class DecryptingReader {
 
             @Override
             protected ByteBuffer nextBlock() throws IOException {
-                if (position == entry.length()) {
+                if (position == section.length()) {
                     return ByteBuffer.allocate(0);
                 }
                 Block block = section.blockAtPlaintextOffset(position);
@@ -197,48 +193,31 @@ public final class DecryptingReader {
     }
 
     /**
-     * Decrypts a file that was fetched whole, in its place; a plain one stays as it is.
+     * Decrypts an object that is read whole. The returned stream wraps corruption in an {@link IOException}.
      *
-     * @param name of the object that it is a copy of
-     * @return whether it was encrypted
+     * @param stored the object's bytes, of which there are {@code length}
+     * @return empty if the object is plain; {@code stored} is then at its start again
      * @throws MissingKeyException if its key is not here
      */
-    public static boolean decrypt(Path file, CloudKey name, EncryptionKeys keys) throws CloudException, IOException {
-        Path clear = file.resolveSibling(file.getFileName() + ".clear");
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] front = in.readNBytes(EncryptedObject.HEADER_BYTES);
-            Optional<Header> header = Header.decode(front);
-            if (header.isEmpty()) {
-                return false;
-            }
-            DataKey wrapped = header.get().key();
-            EncryptedObject object = new EncryptedObject(name,
-                    ObjectKeys.unwrap(keys.find(wrapped.id())
-                            .orElseThrow(() -> new MissingKeyException(name, keys.isDestroyed(wrapped.id()))), wrapped,
-                            name));
-            front = Arrays.copyOf(front, header.get().headerAndTableBytes());
-            int _ = in.readNBytes(front, EncryptedObject.HEADER_BYTES, front.length - EncryptedObject.HEADER_BYTES);
-            long length = Files.size(file);
-            Sections sections = object.decryptSectionTable(header.get(), front).filter(told -> told.end() == length)
-                    .orElseThrow(() -> EncryptedObject.corruptionError(name));
-            byte[] stored = sections.newCiphertextBuffer();
-            byte[] plain = sections.newPlaintextBuffer();
-            try (OutputStream out = Files.newOutputStream(clear)) {
-                for (long at = 0; at < sections.length();) {
-                    Block block = sections.blockAtPlaintextOffset(at);
-                    if (in.readNBytes(stored, 0, block.storedLength()) < block.storedLength()
-                            || !object.decrypt(block, stored, 0, plain, 0)) {
-                        throw EncryptedObject.corruptionError(name);
-                    }
-                    out.write(plain, 0, block.length());
-                    at += block.length();
-                }
-            }
-            Files.move(clear, file, StandardCopyOption.REPLACE_EXISTING);
-            return true;
-        } finally {
-            Files.deleteIfExists(clear);
+    public static Optional<InputStream> decrypt(BufferedInputStream stored, long length, CloudKey name,
+            EncryptionKeys keys) throws CloudException, IOException {
+        stored.mark(EncryptedObject.HEADER_BYTES);
+        byte[] front = stored.readNBytes(EncryptedObject.HEADER_BYTES);
+        Optional<Header> header = Header.decode(front);
+        if (header.isEmpty()) {
+            stored.reset();
+            return Optional.empty();
         }
+        DataKey wrapped = header.get().key();
+        EncryptedObject object = new EncryptedObject(name,
+                ObjectKeys.unwrap(keys.find(wrapped.id())
+                        .orElseThrow(() -> new MissingKeyException(name, keys.isDestroyed(wrapped.id()))), wrapped,
+                        name));
+        front = Arrays.copyOf(front, header.get().headerAndTableBytes());
+        int _ = stored.readNBytes(front, EncryptedObject.HEADER_BYTES, front.length - EncryptedObject.HEADER_BYTES);
+        Sections sections = object.decryptSectionTable(header.get(), front).filter(told -> told.end() == length)
+                .orElseThrow(() -> EncryptedObject.corruptionError(name));
+        return Optional.of(decrypt(name, object, sections, stored));
     }
 
     /** Streams the plaintext of a range, block by block. */

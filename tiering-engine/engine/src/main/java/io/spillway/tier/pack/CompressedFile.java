@@ -3,6 +3,7 @@ package io.spillway.tier.pack;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PushbackInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -11,9 +12,8 @@ import java.util.Arrays;
 import com.github.luben.zstd.ZstdIOException;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
-import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableBackupException;
 
-/** Replaces a scratch file by one Zstandard frame of its bytes, and back. */
+/** Replaces a scratch file by one Zstandard frame of its bytes, and reads such a file. */
 public final class CompressedFile {
     private static final byte[] MAGIC = {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd};
     /** Most of what is left of a metadata backup are random ids and digests, so higher levels gain little. */
@@ -43,21 +43,11 @@ public final class CompressedFile {
         }
     }
 
-    /** Leaves a file that is not compressed as it is. */
-    public static void decompress(Path file) throws IOException, UnusableBackupException {
-        try (InputStream start = Files.newInputStream(file)) {
-            if (!Arrays.equals(start.readNBytes(MAGIC.length), MAGIC)) {
-                return;
-            }
-        }
-        Path next = file.resolveSibling(file.getFileName() + ".plain");
-        try (InputStream stored = Files.newInputStream(file); InputStream in = new ZstdInputStreamNoFinalizer(stored)) {
-            Files.copy(in, next, StandardCopyOption.REPLACE_EXISTING);
-            Files.move(next, file, StandardCopyOption.REPLACE_EXISTING);
-        } catch (ZstdIOException e) {
-            throw new UnusableBackupException("it cannot be decompressed: " + e.getMessage(), e);
-        } finally {
-            Files.deleteIfExists(next);
-        }
+    /** Returns the plain bytes. The stream throws {@link ZstdIOException} if a compressed file is damaged. */
+    public static InputStream decompress(InputStream stored) throws IOException {
+        var start = new PushbackInputStream(stored, MAGIC.length);
+        byte[] first = start.readNBytes(MAGIC.length);
+        start.unread(first);
+        return Arrays.equals(first, MAGIC) ? new ZstdInputStreamNoFinalizer(start) : start;
     }
 }

@@ -41,10 +41,7 @@ public final class RemoteVerifier {
     public static Evidence compare(StoredObject stored, RemoteObject remote, ExpectedContent expected, Instant now)
             throws CloudException, IOException {
         Checksum reported = evidenceOf(stored);
-        if (stored.length() != remote.length()) {
-            throw new CloudException.Corrupt("object " + remote.key() + " in target " + remote.target() + " has "
-                    + stored.length() + " bytes, not " + remote.length());
-        }
+        requireLength(stored, remote);
         Checksum ours = reported.equals(Checksum.crc32c(remote.crc32c()))
                 ? reported
                 : ChecksumCalculation.like(reported, expected.source());
@@ -52,6 +49,21 @@ public final class RemoteVerifier {
             throw checksumMismatch(remote, reported);
         }
         return toEvidence(reported, now);
+    }
+
+    /** Verifies downloaded bytes, whose checksum was computed like the target's. */
+    public static void requireMatch(StoredObject stored, RemoteObject remote, Checksum ours) throws CloudException {
+        requireLength(stored, remote);
+        if (!ours.equals(evidenceOf(stored))) {
+            throw checksumMismatch(remote, evidenceOf(stored));
+        }
+    }
+
+    private static void requireLength(StoredObject stored, RemoteObject remote) throws CloudException {
+        if (stored.length() != remote.length()) {
+            throw new CloudException.Corrupt("object " + remote.key() + " in target " + remote.target() + " has "
+                    + stored.length() + " bytes, not " + remote.length());
+        }
     }
 
     /**
@@ -98,7 +110,8 @@ public final class RemoteVerifier {
         return new Evidence(first.kind(), first.value(), now);
     }
 
-    private static Checksum evidenceOf(StoredObject stored) throws CloudException {
+    /** @throws CloudException.Corrupt if the target reports no checksum */
+    public static Checksum evidenceOf(StoredObject stored) throws CloudException {
         return stored.evidence().orElseThrow(() -> new CloudException.Corrupt(
                 "the target reports no checksum for " + stored.key() + "; it was not written by Spillway"));
     }

@@ -1,6 +1,7 @@
 package io.spillway.tier.restore;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -8,22 +9,25 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.restore.DirectoryRebuild;
 import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableBackupException;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.tier.backup.BackgroundRequest;
 import io.spillway.tier.backup.StoredBackups;
-import io.spillway.tier.encryption.DecryptingReader;
 import io.spillway.tier.encryption.DecryptingReader.MissingKeyException;
-import io.spillway.tier.pack.CompressedFile;
 import io.spillway.tier.restore.RestoreReport.UnusableBackup;
 import io.spillway.tier.targets.Target;
 
 /** Fetches backups from a target, verifies and decrypts them, and merges their chains. For one thread. */
 public final class BackupReader {
-    private final Fetcher fetcher;
+    /** Bounds the downloads of all readers of a node, each of which has a few MiB of buffers. */
+    private static final Semaphore DOWNLOADS = new Semaphore(16, true);
+
     private final Target target;
     private final Path scratchPath;
     private final Restore.PlainBackups plain;
@@ -36,17 +40,10 @@ public final class BackupReader {
         void merge(Path full, Path increment) throws UnusableBackupException, IOException;
     }
 
-    /** Writes a backup to a file, verified but not decrypted. */
-    @FunctionalInterface
-    interface Fetcher {
-        RemoteObject fetch(Target target, StoredBackups.Entry backup, Path file) throws CloudException, IOException;
-    }
-
     /** @param unusableBackupListener told of each backup that is skipped */
-    BackupReader(Target target, Fetcher fetcher, Path scratchPath, Restore.PlainBackups plain, Merger merger,
+    BackupReader(Target target, Path scratchPath, Restore.PlainBackups plain, Merger merger,
             Consumer<UnusableBackup> unusableBackupListener) {
         this.target = target;
-        this.fetcher = fetcher;
         this.scratchPath = scratchPath;
         this.plain = plain;
         this.merger = merger;
@@ -107,23 +104,41 @@ public final class BackupReader {
             throw new UnusableBackupException("it is incremental, and a backup that it builds on is missing");
         }
         chain.add(copy);
-        RemoteObject last = fetch(chain.removeFirst(), file);
-        Path increment = scratchPath.resolve("increment.sqlite");
+        List<Path> files = IntStream.range(0, chain.size())
+                .mapToObj(link -> link == 0 ? file : scratchPath.resolve("increment-" + link + ".sqlite")).toList();
+        List<BackgroundRequest<BackupDownload.Result>> downloads = IntStream.range(0, chain.size())
+                .mapToObj(link -> new BackgroundRequest<>(() -> download(chain.get(link), files.get(link)))).toList();
         try {
-            for (StoredBackups.Entry link : chain) {
-                last = fetch(link, increment);
-                merger.merge(file, increment);
+            requireTrusted(chain.getFirst(), downloads.getFirst().get());
+            for (int link = 1; link < chain.size(); link++) {
+                requireTrusted(chain.get(link), downloads.get(link).get());
+                merger.merge(file, files.get(link));
             }
+            return downloads.getLast().get().object();
         } finally {
-            Files.deleteIfExists(increment);
+            downloads.forEach(BackgroundRequest::close);
+            for (Path increment : files.subList(1, files.size())) {
+                Files.deleteIfExists(increment);
+            }
         }
-        return last;
     }
 
-    private RemoteObject fetch(StoredBackups.Entry copy, Path file)
-            throws RestoreException, CloudException, IOException, UnusableBackupException {
-        RemoteObject remote = fetcher.fetch(target, copy, file);
-        if (!DecryptingReader.decrypt(file, copy.ref().key(), target.keys()) && plain == Restore.PlainBackups.REFUSED) {
+    private BackupDownload.Result download(StoredBackups.Entry backup, Path file) throws CloudException, IOException {
+        try {
+            DOWNLOADS.acquire();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the download was stopped");
+        }
+        try {
+            return BackupDownload.fetch(target, backup, file);
+        } finally {
+            DOWNLOADS.release();
+        }
+    }
+
+    private void requireTrusted(StoredBackups.Entry copy, BackupDownload.Result fetched) throws RestoreException {
+        if (!fetched.encrypted() && plain == Restore.PlainBackups.REFUSED) {
             throw new RestoreException("nothing was restored: the backup \"" + copy.ref().key()
                     + "\" is not encrypted, so anyone with write access to target " + target.name()
                     + " could have forged it. If encryption was off there at "
@@ -131,7 +146,5 @@ public final class BackupReader {
                     + ", add --trust-plain-backups. Otherwise move that object out of the target, and run the"
                     + " restore again");
         }
-        CompressedFile.decompress(file);
-        return remote;
     }
 }

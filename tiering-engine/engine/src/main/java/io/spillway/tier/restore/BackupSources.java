@@ -1,6 +1,7 @@
 package io.spillway.tier.restore;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,9 +22,9 @@ import java.util.stream.Stream;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.owner.Owner;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NamespaceName;
-import io.spillway.line.meter.Work;
 import io.spillway.tier.backup.ClusterFolders;
 import io.spillway.tier.backup.StoredBackups;
 import io.spillway.tier.restore.Restore.Source;
@@ -31,7 +32,7 @@ import io.spillway.tier.restore.RestoreReport.UnusableBackup;
 
 /**
  * The backups in all targets that a restore can reach. A failure of the named target ends the restore; any other is
- * left unread.
+ * left unread. Several threads may read the backups of different containers.
  */
 final class BackupSources {
     /** A few listings suffice: the owner prunes once per backup, and downloads rarely take that long repeatedly. */
@@ -40,7 +41,6 @@ final class BackupSources {
     private final String namedTarget;
     private final Instant asOf;
     private final Path scratchPath;
-    private final BackupDownloads downloads;
     private final BackupReader.Merger merger;
     private final Map<String, OpenTarget> open = new LinkedHashMap<>();
     private final Map<String, String> unreadableTargets = new TreeMap<>();
@@ -65,10 +65,9 @@ final class BackupSources {
     }
 
     /** @param asOf later backups of buckets are passed over */
-    BackupSources(String namedTarget, Instant asOf, Path scratchPath, BackupDownloads downloads,
+    BackupSources(String namedTarget, Instant asOf, Path scratchPath,
             BackupReader.Merger merger) {
         this.asOf = asOf;
-        this.downloads = downloads;
         this.namedTarget = namedTarget;
         this.scratchPath = scratchPath;
         this.merger = merger;
@@ -144,15 +143,18 @@ final class BackupSources {
         markUnread(target.name(), failure);
     }
 
-    private void markUnread(String name, Exception failure) {
+    private synchronized void markUnread(String name, Exception failure) {
         open.remove(name);
-        downloads.cancelPrefetches(name);
         unreadableTargets.put(name, String.valueOf(failure.getMessage()));
     }
 
     /** Returns the open targets, starting with the one that the operator named. */
-    List<OpenTarget> openTargets() {
+    synchronized List<OpenTarget> openTargets() {
         return List.copyOf(open.values());
+    }
+
+    private synchronized boolean isOpen(OpenTarget target) {
+        return open.containsKey(target.name());
     }
 
     Map<String, String> unread() {
@@ -230,7 +232,7 @@ final class BackupSources {
     /** Merges the targets' lists, and keeps the order within each. */
     private List<LocatedBackup> newestFirst(Function<OpenTarget, List<StoredBackups.Entry>> file) {
         List<LocatedBackup> merged = new ArrayList<>();
-        for (OpenTarget target : open.values()) {
+        for (OpenTarget target : openTargets()) {
             int at = 0;
             List<StoredBackups.Entry> copies = file.apply(target);
             for (StoredBackups.Entry copy : copies) {
@@ -244,14 +246,10 @@ final class BackupSources {
         return merged;
     }
 
-    /** Announces that the newest backups of these containers will be read, in this order. */
-    void queuePrefetches(ClusterId cluster, List<ContainerRef> containers) {
-        List<LocatedBackup> links = containers.stream().flatMap(container -> backupsOf(cluster, container).stream()
-                .limit(1))
-                .flatMap(newest -> newest.chain().stream()).toList();
-        Work.setRemainingBytes(links.stream().mapToLong(link -> link.copy().length()).sum());
-        links
-                .forEach(link -> downloads.queuePrefetch(link.target().source().target(), link.copy()));
+    /** Returns the stored bytes of a container's newest backup and of those that it builds on. */
+    long sizeOf(ClusterId cluster, ContainerRef container) {
+        return backupsOf(cluster, container).stream().limit(1).flatMap(newest -> newest.chain().stream())
+                .mapToLong(link -> link.copy().length()).sum();
     }
 
     /** Reads the first usable backup while the owner is still running, listing again if one was pruned. */
@@ -296,11 +294,12 @@ final class BackupSources {
         Set<String> withoutKey = new HashSet<>();
         for (LocatedBackup found : backups) {
             OpenTarget target = found.target();
-            if (!open.containsKey(target.name()) || withoutKey.contains(target.name())) {
+            if (!isOpen(target) || withoutKey.contains(target.name())) {
                 continue;
             }
+            Path folder = Files.createTempDirectory(Files.createDirectories(scratchPath), "backup-");
             try {
-                BackupReader.Result result = new BackupReader(target.source().target(), downloads::fetch, scratchPath,
+                BackupReader.Result result = new BackupReader(target.source().target(), folder,
                         target.source().plain(), merger, unusable)
                         .read(found.copy(), found.all(), consumer);
                 if (result == BackupReader.Result.TAKEN) {
@@ -310,6 +309,8 @@ final class BackupSources {
                 }
             } catch (CloudException e) {
                 handleFailure(target, e);
+            } finally {
+                FileTrees.delete(folder);
             }
         }
         return Optional.empty();

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,8 +49,8 @@ public final class Restore {
     private final Path scratchPath;
     private final Progress progress;
     private final InstantSource clock;
-    private final Set<UnusableBackup> unusableBackups = new LinkedHashSet<>();
-    private final List<ContainerRef> notRestored = new ArrayList<>();
+    private final Set<UnusableBackup> unusableBackups = Collections.synchronizedSet(new LinkedHashSet<>());
+    private final List<ContainerRef> notRestored = Collections.synchronizedList(new ArrayList<>());
     private Set<ContainerName> namedBuckets = Set.of();
 
     /**
@@ -59,7 +61,7 @@ public final class Restore {
         TRUSTED, REFUSED
     }
 
-    /** Is notified before each container's backup is fetched. */
+    /** Is notified before each container's backup is fetched, on any thread. */
     @FunctionalInterface
     public interface Progress {
         /** Reports the next container's number, from 1, and the total. */
@@ -158,25 +160,25 @@ public final class Restore {
     private RestoreReport run(DirectoryRebuild rebuild, LostObjectListener lost, Optional<ClusterId> wanted, Mode mode,
             Instant asOf)
             throws RestoreException, CloudException, IOException {
-        try (var downloads = new BackupDownloads(scratchPath)) {
+        try {
             Owner owner = namedSource.ownership().owner().orElseThrow(() -> new RestoreException("target "
                     + namedSource.target().name()
                     + " belongs to no cluster, so no node has left backups there; see that bucket, folder"
                     + " and prefix are"
                     + " those of the lost node"));
-            return restore(rebuild, downloads, lost, owner, wanted.orElse(new ClusterId(owner.cluster())), mode, asOf);
+            return restore(rebuild, lost, owner, wanted.orElse(new ClusterId(owner.cluster())), mode, asOf);
         } catch (RestoreException e) {
             rebuild.discard();
             throw e;
         }
     }
 
-    private RestoreReport restore(DirectoryRebuild rebuild, BackupDownloads downloads, LostObjectListener lost,
+    private RestoreReport restore(DirectoryRebuild rebuild, LostObjectListener lost,
             Owner owner,
             ClusterId cluster, Mode mode, Instant asOf)
             throws RestoreException, CloudException, IOException {
         String name = namedSource.target().name();
-        var sources = new BackupSources(name, asOf, scratchPath, downloads, rebuild::merge);
+        var sources = new BackupSources(name, asOf, scratchPath, rebuild::merge);
         boolean selective = !namedBuckets.isEmpty() && (mode == Mode.REHEARSAL || mode == Mode.READ_ONLY);
         if (selective) {
             rebuild.keepOnly(namedBuckets);
@@ -298,42 +300,20 @@ public final class Restore {
 
     private void restoreContainers(BackupSources sources, ClusterId cluster, DirectoryRebuild rebuild, Mode mode)
             throws RestoreException, CloudException, IOException {
-        Set<ContainerRef> first = rebuild.findContainers(namedBuckets);
-        List<ContainerRef> containers = sources.containers(cluster).stream()
-                .sorted(Comparator.comparing(container -> !first.contains(container))).toList();
-        sources.queuePrefetches(cluster, containers);
-        int fetched = 0;
-        for (ContainerRef container : containers) {
-            progress.onFetch(++fetched, containers.size());
+        var fetcher = new ContainerFetcher(sources, cluster, rebuild);
+        List<ContainerRef> containers = fetcher.smallestFirst(sources.containers(cluster),
+                rebuild.findContainers(namedBuckets));
+        var begun = new AtomicInteger();
+        fetcher.forEach(containers, (container, _) -> {
+            progress.onFetch(begun.incrementAndGet(), containers.size());
             Optional<LocatedBackup> taken = readFirstUsable(sources, mode, () -> sources.backupsOf(cluster, container),
                     (file, backup, made) -> rebuild.addContainerBackup(container, file, backup, made));
             if (taken.isEmpty()) {
                 notRestored.add(container);
             } else {
-                fillInline(sources, cluster, container, taken.get(), rebuild);
+                fetcher.fillInline(container, taken.get());
             }
-        }
-    }
-
-    /** A backup may leave out inline objects that an older one has. What stays missing is reported object by object. */
-    private static void fillInline(BackupSources sources, ClusterId cluster, ContainerRef container,
-            LocatedBackup taken,
-            DirectoryRebuild rebuild) throws CloudException, IOException {
-        List<LocatedBackup> read = new ArrayList<>(taken.chain());
-        for (LocatedBackup other : sources.backupsOf(cluster, container)) {
-            if (read.contains(other)) {
-                continue;
-            }
-            if (!rebuild.lacksInline(container)) {
-                return;
-            }
-            try {
-                sources.readFirstUsable(List.of(other), (file, _, _) -> rebuild.fillInline(container, file), _ -> {})
-                        .ifPresent(found -> read.addAll(found.chain()));
-            } catch (RestoreException _) {
-                // An untrusted plain backup supplies nothing, and the restore does not depend on it.
-            }
-        }
+        });
     }
 
     private void readFormerOwnerBackups(BackupSources sources, ClusterId owner, DirectoryRebuild rebuild,
@@ -351,16 +331,19 @@ public final class Restore {
                 .sorted(Comparator.comparingLong(each -> -sources.backupsOf(owner, each).getFirst().copy().name()
                         .millis()))
                 .toList();
-        sources.queuePrefetches(owner, containers);
-        for (ContainerRef container : containers) {
+        var fetcher = new ContainerFetcher(sources, owner, rebuild);
+        fetcher.forEach(containers, (container, earlier) -> {
             List<UnusableBackup> skipped = new ArrayList<>();
             Optional<LocatedBackup> offered = sources.readFirstUsable(sources.backupsOf(owner, container),
-                    (file, backup, made) -> former.offerContainer(container, file, backup, made), skipped::add);
+                    (file, backup, made) -> {
+                        earlier.join();
+                        former.offerContainer(container, file, backup, made);
+                    }, skipped::add);
             if (offered.isPresent()) {
-                fillInline(sources, owner, container, offered.get(), rebuild);
+                fetcher.fillInline(container, offered.get());
             }
             skipped.stream().filter(copy -> !copy.shredded()).forEach(unusableBackups::add);
-        }
+        });
     }
 
     /** Takes over every target that is still the lost cluster's, and returns their owners. A rehearsal takes none. */

@@ -84,7 +84,7 @@ public record TargetRemains(Targets targets, ClusterId cluster, RemoteRemains.Bu
                     || (taken.ceiling(backups.getFirst().name().createdAt()) != null && !files.lacksInline())) {
                 return;
             }
-            var reader = new BackupReader(target, BackupDownloads::download, scratch,
+            var reader = new BackupReader(target, scratch,
                     target.keys().keyForAccount(bucket.account()).isPresent()
                             ? Restore.PlainBackups.REFUSED
                             : Restore.PlainBackups.TRUSTED,

@@ -4,17 +4,24 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Peers;
+import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule;
+import io.spillway.policy.fact.Facts;
+import io.spillway.policy.fact.Facts.ElapsedFact;
+import io.spillway.policy.fact.Facts.TagFact;
 import io.spillway.policy.fact.Truth;
 import io.spillway.policy.predicate.MemoryEvaluation;
+import io.spillway.policy.predicate.Predicate;
+import io.spillway.policy.predicate.UnicodeMatch;
 import io.spillway.tier.targets.Targets;
 
 /** Decides which inline objects may leave the premises in a bucket's backup. */
@@ -46,6 +53,33 @@ public record InlineHolds(PolicyVersions policies, Targets targets, FormatLevels
                             .anyMatch(hold -> hold.when().dependsOnVersionPosition()
                                     ? !current || hold.matches(facts) != Truth.FALSE
                                     : hold.matches(facts) == Truth.TRUE);
-                });
+                }, object -> heldSince(holds, bucket, object, now));
+    }
+
+    /** Tags, locks and reads may have changed until the version was last touched. Its other facts never do. */
+    private static Instant heldSince(List<Rule> holds, ContainerEntry bucket, Candidate object, Instant now) {
+        Facts facts = ObjectFacts.of(bucket, object);
+        Instant touched = object.touched().filter(object.created()::isBefore).orElse(object.created());
+        Instant since = now;
+        for (Rule hold : holds) {
+            Instant from = hold.when().leaves().allMatch(InlineHolds::isFixed) ? object.created() : touched;
+            if (!hold.when().dependsOnVersionPosition() && from.isBefore(since) && Stream.of(from, now)
+                    .allMatch(time -> hold.matches(new MemoryEvaluation(facts, time)) == Truth.TRUE)) {
+                since = from;
+            }
+        }
+        return since.equals(object.created()) ? Instant.EPOCH : since;
+    }
+
+    /** Whether no request can change the result of a condition for a version. */
+    private static boolean isFixed(Predicate.Leaf condition) {
+        return switch (condition) {
+            case Predicate.SizeIs _,Predicate.CreatedIs _,Predicate.MtimeIs _,Predicate.KeyStartsWith _ -> true;
+            case Predicate.ElapsedIs elapsed -> elapsed.fact() == ElapsedFact.AGE;
+            case Predicate.TextIs text -> !(text.fact() instanceof TagFact);
+            case Predicate.TextIn text -> !(text.fact() instanceof TagFact);
+            case Predicate.Residual(UnicodeMatch match) -> isFixed(match.exact());
+            case Predicate.Leaf _ -> false;
+        };
     }
 }

@@ -1,5 +1,6 @@
 package io.spillway.tier.encryption;
 
+import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -312,21 +313,23 @@ class EncryptedObjectTest {
     }
 
     @Test
-    void aFileIsDecryptedInItsPlaceAndAPlainOneStays() throws Exception {
+    void aWholeObjectIsDecryptedAndAPlainOneIsLeftAtItsStart() throws Exception {
         byte[] bytes = bytes(40_000);
-        Path file = folder.resolve("copy");
+        byte[] stored;
         try (InputStream in = EncryptedSource.forWholeObject(NAME, new BytesSource(bytes), KEY).open(0)) {
-            Files.copy(in, file);
+            stored = in.readAllBytes();
         }
-        Path copy = Files.copy(file, folder.resolve("another"));
-        DecryptingReader.decrypt(file, NAME, new OneKey(Optional.of(KEY)));
-        assertThat(file).hasBinaryContent(bytes);
-        DecryptingReader.decrypt(file, NAME, EncryptionKeys.NONE);
-        assertThat(file).hasBinaryContent(bytes);
-        assertThatExceptionOfType(CloudException.Corrupt.class).as("under another name").isThrownBy(
-                () -> DecryptingReader.decrypt(copy, new CloudKey("newer"), new OneKey(Optional.of(KEY))));
+        assertThat(decryptWhole(stored, NAME, new OneKey(Optional.of(KEY)))).isEqualTo(bytes);
+        assertThat(decryptWhole(bytes, NAME, EncryptionKeys.NONE)).isEqualTo(bytes);
+        assertThatExceptionOfType(CloudException.Corrupt.class).as("under another name")
+                .isThrownBy(() -> decryptWhole(stored, new CloudKey("newer"), new OneKey(Optional.of(KEY))));
         assertThatExceptionOfType(DecryptingReader.MissingKeyException.class)
-                .isThrownBy(() -> DecryptingReader.decrypt(copy, NAME, EncryptionKeys.NONE));
+                .isThrownBy(() -> decryptWhole(stored, NAME, EncryptionKeys.NONE));
+    }
+
+    private static byte[] decryptWhole(byte[] stored, CloudKey name, EncryptionKeys keys) throws Exception {
+        var in = new BufferedInputStream(new ByteArrayInputStream(stored));
+        return DecryptingReader.decrypt(in, stored.length, name, keys).orElse(in).readAllBytes();
     }
 
     /** The example was also computed with another language's library, from the text of the document alone. */

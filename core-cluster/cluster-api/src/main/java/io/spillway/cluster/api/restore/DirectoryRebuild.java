@@ -16,9 +16,9 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 /**
  * Rebuilds a lost node's directory from metadata backups. Add the namespace's backup, if any, then the containers'
  * backups, then call {@link #assemble} and {@link #publish}. The node cannot start on an unpublished directory, and an
- * interrupted rebuild starts from scratch. Not thread-safe.
+ * interrupted rebuild starts from scratch. Only the methods of {@link ContainerRebuild} may run concurrently.
  */
-public interface DirectoryRebuild {
+public interface DirectoryRebuild extends ContainerRebuild {
     /**
      * Takes ownership of a namespace backup file, replacing any added before.
      *
@@ -39,22 +39,6 @@ public interface DirectoryRebuild {
     SortedSet<ContainerName> bucketNames();
 
     /**
-     * Takes ownership of a container's backup file. At most one is accepted per container.
-     *
-     * @param backup its location in the target, which is recorded as the container's backup
-     * @param createdAt when it was made; remote garbage that was due by then may since have been deleted
-     * @throws UnusableBackupException if it is damaged or foreign; the caller may then try an older one
-     */
-    void addContainerBackup(ContainerRef container, Path copy, RemoteObject backup, Instant createdAt)
-            throws UnusableBackupException, IOException;
-
-    /** Whether the container's backup was added, and omits the data of inline objects. */
-    boolean lacksInline(ContainerRef container);
-
-    /** Fills in missing inline data from another backup of the container, where that has it. */
-    void fillInline(ContainerRef container, Path copy) throws UnusableBackupException, IOException;
-
-    /**
      * Begins on the backups of a cluster that owned a target before. Call it after all own copies, for the latest owner
      * first.
      */
@@ -73,9 +57,6 @@ public interface DirectoryRebuild {
         void offerContainer(ContainerRef container, Path copy, RemoteObject backup, Instant createdAt)
                 throws UnusableBackupException, IOException;
     }
-
-    /** Merges an incremental backup into a full copy of its parent, before that is taken. */
-    void merge(Path full, Path increment) throws UnusableBackupException, IOException;
 
     /**
      * Reconciles the files: containers missing from the namespace backup, account usage, the work index, terms, and

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -56,15 +57,17 @@ public interface ContainerBackups {
          *
          * @param rules changes whenever the holds do
          * @param held asked with a version, and whether it is current
+         * @param heldSince returns a time from which these rules have held a held version without a break
          */
-        record Unheld(String rules, BiPredicate<Candidates.Candidate, Boolean> held) implements InlineObjects {}
+        record Unheld(String rules, BiPredicate<Candidates.Candidate, Boolean> held,
+                Function<Candidates.Candidate, Instant> heldSince) implements InlineObjects {}
 
         /** Returns the label that {@link Chain#inline} records for this selection. */
         default Optional<String> label() {
             return switch (this) {
                 case None _ -> Optional.empty();
                 case All _ -> Optional.of("all");
-                case Unheld(String rules, var _) -> Optional.of("unless held by " + rules);
+                case Unheld(String rules, var _, var _) -> Optional.of("unless held by " + rules);
             };
         }
     }

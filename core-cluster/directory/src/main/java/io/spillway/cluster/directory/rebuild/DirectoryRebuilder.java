@@ -11,10 +11,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -28,7 +25,6 @@ import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.format.FormatTooNewException;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.restore.DirectoryRebuild;
 import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjectListener;
@@ -39,16 +35,13 @@ import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.NamespaceCommand.Count;
 import io.spillway.cluster.directory.SealedTarget;
-import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.container.backup.AvailableVolumes;
-import io.spillway.cluster.directory.container.backup.BackupIncrement;
 import io.spillway.cluster.directory.container.backup.ChunkRelink;
 import io.spillway.cluster.directory.container.backup.ContainerRestore;
 import io.spillway.cluster.directory.container.backup.ContainerRestore.BackupSummary;
 import io.spillway.cluster.directory.container.backup.ContainerRestore.RestoreOptions;
 import io.spillway.cluster.directory.container.backup.ContainerRestore.RestoreResult;
 import io.spillway.cluster.directory.container.backup.ContainerSurvey;
-import io.spillway.cluster.directory.container.backup.InlineBodies;
 import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.directory.namespace.NamespaceRestore;
@@ -65,17 +58,14 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
     private final Settings settings;
     private final InstantSource clock;
     private final Path scratchPath;
-    private final ContainerFiles files;
-    /** One entry per container. */
-    private final Map<ContainerRef, BackupSummary> backupSummaries = new LinkedHashMap<>();
-    private final Map<ContainerRef, Backup> backups = new LinkedHashMap<>();
+    private final StagedContainers files;
+    /** The containers that the restored node will fetch or scan. */
+    private volatile Set<ContainerRef> deferred = Set.of();
     private final InheritedBuckets inheritance;
     private Optional<ChunkRelink.Locator> locator = Optional.empty();
 
     private Predicate<ContainerName> isKept = _ -> true;
     private boolean readOnly;
-
-    private record Backup(RemoteObject object, Instant made) {}
 
     /** What is done with access keys and credentials of targets, which are sealed by the node's master key. */
     public sealed interface Secrets {
@@ -119,9 +109,8 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
         this.settings = settings;
         this.clock = clock;
         this.scratchPath = RestoredMark.stagingFolder(settings.folder());
-        // Only computes the files' paths; it opens none.
-        this.files = new ContainerFiles(scratchPath.resolve("containers"), 1, InstantSource.system());
-        this.inheritance = new InheritedBuckets(scratchPath.resolve("directory.db"), backupSummaries);
+        this.files = new StagedContainers(scratchPath.resolve("containers"), container -> deferred.contains(container));
+        this.inheritance = new InheritedBuckets(scratchPath.resolve("directory.db"), files.summaries());
     }
 
     /**
@@ -164,7 +153,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
         try {
             NamespaceRestore.verifyBackup(copy);
         } catch (FormatTooNewException e) {
-            throw tooNew(e);
+            throw StagedContainers.tooNew(e);
         }
     }
 
@@ -195,7 +184,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
         SortedSet<ContainerName> names = new TreeSet<>();
         try (NamespaceRestore namespace = NamespaceRestore.open(scratchPath.resolve("directory.db"))) {
             listBuckets(namespace).forEach(row -> names.add(row.name()));
-            backupSummaries.values().stream().filter(file -> file.open() && NamespaceRestore
+            files.summaries().values().stream().filter(file -> file.open() && NamespaceRestore
                     .incarnationOf(file.ref(), file.account(), file.name())
                     .orElse(0L) > namespace.lastIncarnation(file.account(), file.name()))
                     .forEach(file -> names.add(file.name()));
@@ -219,18 +208,20 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
     @Override
     public void addContainerBackup(ContainerRef container, Path copy, RemoteObject backup, Instant made)
             throws UnusableBackupException, IOException {
-        addContainerFile(verifyBackup(container, copy, backup), copy, backup, made);
+        BackupSummary found = files.verify(container, copy, backup);
+        if (isKept.test(found.name())) {
+            files.add(found, copy, backup, made);
+        }
     }
 
     @Override
-    public boolean lacksInline(ContainerRef container) {
-        return backupSummaries.containsKey(container) && InlineBodies.areMissing(files.pathOf(container));
+    public boolean mayFillInline(ContainerRef container, String fingerprint, long sequence, Instant made) {
+        return files.mayFillInline(container, fingerprint, sequence, made);
     }
 
     @Override
     public void fillInline(ContainerRef container, Path copy) throws UnusableBackupException {
-        BackupSummary _ = ContainerRestore.verifyBackup(copy, container);
-        InlineBodies.fillMissing(files.pathOf(container), copy);
+        files.fillInline(container, copy);
     }
 
     @Override
@@ -245,56 +236,17 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
             @Override
             public void offerContainer(ContainerRef container, Path copy, RemoteObject backup, Instant made)
                     throws UnusableBackupException, IOException {
-                BackupSummary found = verifyBackup(container, copy, backup);
+                BackupSummary found = files.verify(container, copy, backup);
                 if (isKept.test(found.name()) && inheritance.accept(cluster, found)) {
-                    addContainerFile(found, copy, backup, made);
+                    files.add(found, copy, backup, made);
                 }
             }
         };
     }
 
-    private static BackupSummary verifyBackup(ContainerRef container, Path copy, RemoteObject backup)
-            throws UnusableBackupException, IOException {
-        try {
-            BackupSummary found = ContainerRestore.verifyBackup(copy, container);
-            NamespaceName namespace = NamespaceName.of(backup.target());
-            if (!namespace.isDefault() && !namespace.contains(found.account())) {
-                throw new UnusableBackupException(
-                        "a target of namespace " + namespace + " gets no backups of bucket " + found.name());
-            }
-            return found;
-        } catch (FormatTooNewException e) {
-            throw tooNew(e);
-        }
-    }
-
-    private void addContainerFile(BackupSummary found, Path copy, RemoteObject backup, Instant made)
-            throws IOException {
-        if (!isKept.test(found.name())) {
-            return;
-        }
-        ContainerRef container = found.ref();
-        Path place = files.pathOf(container);
-        Files.createDirectories(Objects.requireNonNull(place.getParent(), "a container's file has a folder"));
-        Files.move(copy, place);
-        backupSummaries.put(container, found);
-        backups.put(container, new Backup(backup, made));
-    }
-
     @Override
     public void merge(Path full, Path increment) throws UnusableBackupException, IOException {
-        try {
-            BackupIncrement.apply(full, increment);
-        } catch (FormatTooNewException e) {
-            throw tooNew(e);
-        } catch (VolumeFailedException e) {
-            throw new IOException(e.getMessage(), e);
-        }
-    }
-
-    /** Ends the restore: falling back to an older backup would silently lose what was written since. */
-    private static IOException tooNew(FormatTooNewException e) {
-        return new IOException("a backup cannot be restored: " + e.getMessage(), e);
+        files.merge(full, increment);
     }
 
     @Override
@@ -309,13 +261,13 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
             findings.removeIf(finding -> !isKept.test(finding.name()));
             namespace.entries().stream().filter(row -> !isKept.test(row.name()))
                     .forEach(row -> namespace.remove(row.ref()));
-            NameClaims.Decision names = NameClaims.decide(namespace, backupSummaries);
+            NameClaims.Decision names = NameClaims.decide(namespace, files.summaries());
             findings.addAll(names.findings());
             namespace.clearUsage();
-            backupSummaries.values().forEach(file -> namespace.raiseLevel(file.level()));
-            Instant oldest = backups.values().stream().map(Backup::made).filter(now::isAfter)
+            files.summaries().values().forEach(file -> namespace.raiseLevel(file.level()));
+            Instant oldest = files.backupTimes().filter(now::isAfter)
                     .min(Comparator.naturalOrder()).orElse(Instant.EPOCH);
-            for (BackupSummary file : backupSummaries.values()) {
+            for (BackupSummary file : files.summaries().values()) {
                 Optional<ContainerRestore.Fate> fate = Optional.ofNullable(names.fates().get(file.ref()));
                 if (fate.isPresent()) {
                     if (locator.isPresent()) {
@@ -328,8 +280,8 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
             }
             names.missing().forEach(ref -> index.add(ref, Optional.empty()));
             // No operation of the new log is to seem older than one of the former, or than a backup that lacks it.
-            index.saveTime(Stream.concat(backupSummaries.values().stream().map(BackupSummary::latest),
-                    backups.values().stream().map(Backup::made)).reduce(now, DirectoryRebuilder::later)
+            index.saveTime(Stream.concat(files.summaries().values().stream().map(BackupSummary::latest),
+                    files.backupTimes()).reduce(now, DirectoryRebuilder::later)
                     .toEpochMilli(), now.toEpochMilli(), LogPosition.START.index());
             if (readOnly) {
                 namespace.dropAccessAndWork();
@@ -359,7 +311,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
             NamespaceRestore namespace, WorkIndex index,
             RebuildTally tally) throws IOException {
         Path path = files.pathOf(file.ref());
-        Backup backup = Objects.requireNonNull(backups.get(file.ref()), "every file came from a backup");
+        StagedContainers.Backup backup = files.backupOf(file.ref());
         RestoreResult refitted = ContainerRestore.prepareForNewLog(path, backup.object(), backup.made(), fate, manner);
         index.add(file.ref(), Optional.of(refitted.work()));
         namespace.storeUsage(new Count(file.ref(), file.account(), refitted.usage()));

@@ -233,12 +233,12 @@ class BatchCommandsTest {
         bucket.time = NOW.plusSeconds(1);
         bucket.recall(bucket.fetch(objects));
         var hold = new InlineObjects.Unheld("hold",
-                (version, _) -> version.metadata().containsValue("a1") && version.reads().isPresent());
+                (version, _) -> version.metadata().containsValue("a1") && version.reads().isPresent(), _ -> NOW);
         Path increment = folder.resolve("increment");
 
         assertThat(BackupIncrement.write(bucket.file, bucket.time.toEpochMilli(), increment, Long.MAX_VALUE, hold))
                 .isTrue();
-        InlineBodies.stripFromBackup(increment, hold);
+        InlineBodies.stripFromBackup(increment, hold, FormatLevel.NEWEST);
 
         try (Database file = Database.open(increment, ContainerSchema.FORMAT)) {
             assertThat(file.queryAll("SELECT length(bytes) FROM body ORDER BY id", row -> row.integer(1)))

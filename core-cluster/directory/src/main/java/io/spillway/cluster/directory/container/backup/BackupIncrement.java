@@ -132,6 +132,7 @@ public final class BackupIncrement {
                 file.execute("DELETE FROM main." + table.name() + " WHERE " + table.listedIn("increment.changed"));
                 file.execute("INSERT INTO main.%1$s SELECT * FROM increment.%1$s".formatted(table.name()));
             }
+            MissingBodies.mergeNotes(file);
             file.execute(ReverseDirectoryTable.NEEDS_FILL.formatted("main"));
             file.update("COMMIT");
         } catch (DamagedFileException | ConstraintViolationException e) {

@@ -30,16 +30,20 @@ public final class Backups {
      *
      * @param sequence of the last change that it holds
      * @param owed backups that are due because chunks have moved, which is no change of an object
+     * @param sameInlineAfter all backups in the target with a higher sequence were made under this chain's rules for
+     *     inline objects; from format level 27 on
      */
     record Recorded(RemoteObject object, long sequence, Optional<Integer> owed,
-            Optional<ContainerBackups.Chain> chain) {}
+            Optional<ContainerBackups.Chain> chain, Optional<Long> sameInlineAfter) {}
 
     /** Chunk files were replaced. Two backups are due, since the next to be recorded may have been copied already. */
     public static void markOutdated(Header header) {
         if (header.backup != null && header.level.isAtLeast(FormatLevel.V24)) {
             header.backup = Cbor.encodeList(
                     of(header).stream()
-                            .map(each -> new Recorded(each.object, each.sequence, Optional.of(2), each.chain)).toList(),
+                            .map(each -> new Recorded(each.object, each.sequence, Optional.of(2), each.chain,
+                                    each.sameInlineAfter))
+                            .toList(),
                     Recorded.class);
         }
     }
@@ -57,7 +61,8 @@ public final class Backups {
     /** A restored file has no journal, so it continues no chain. */
     static void recordRestore(Header header, RemoteObject backup) {
         header.backup = Cbor.encodeList(
-                of(header).stream().map(each -> new Recorded(each.object, each.sequence, each.owed, Optional.empty()))
+                of(header).stream().map(
+                        each -> new Recorded(each.object, each.sequence, each.owed, Optional.empty(), Optional.empty()))
                         .toList(),
                 Recorded.class);
         store(header, backup, header.lastChange, Optional.empty());
@@ -75,9 +80,17 @@ public final class Backups {
                 .filter(each -> each.object().fingerprint().equals(backup.fingerprint())).findFirst();
         former.ifPresent(all::remove);
         all.add(new Recorded(backup, sequence,
-                former.flatMap(Recorded::owed).map(owed -> owed - 1).filter(owed -> owed > 0), chain));
+                former.flatMap(Recorded::owed).map(owed -> owed - 1).filter(owed -> owed > 0), chain,
+                chain.filter(_ -> header.level.isAtLeast(FormatLevel.V27))
+                        .map(next -> former.map(last -> sameInlineAfter(last, next)).orElse(-1L))));
         header.backup = Cbor.encodeList(all, Recorded.class);
         header.backupSequence = Math.max(header.backupSequence, sequence);
+    }
+
+    private static long sameInlineAfter(Recorded last, ContainerBackups.Chain next) {
+        return last.sameInlineAfter
+                .filter(_ -> last.chain.filter(own -> own.inline().equals(next.inline())).isPresent())
+                .orElse(last.sequence);
     }
 
     /** Schedules the backups of a deleted container for deletion, since no newer backup will replace them. */

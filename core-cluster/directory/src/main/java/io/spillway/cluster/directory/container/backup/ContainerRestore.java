@@ -86,18 +86,34 @@ public final class ContainerRestore {
 
     /** Verifies that a backup is intact and belongs to the expected container. */
     public static BackupSummary verifyBackup(Path copy, ContainerRef expected) throws UnusableBackupException {
+        return summarise(copy, expected, true);
+    }
+
+    /**
+     * Verifies only the identity of a backup, which takes no scan; {@link #verifyRows} does the rest. The summary's
+     * earliest time is then that of the last operation.
+     */
+    public static BackupSummary verifyHeader(Path copy, ContainerRef expected) throws UnusableBackupException {
+        return summarise(copy, expected, false);
+    }
+
+    private static BackupSummary summarise(Path copy, ContainerRef expected, boolean scans)
+            throws UnusableBackupException {
         try (Database file = Database.open(copy, ContainerSchema.FORMAT)) {
-            file.requireIntegrity();
-            requireRows(file, copy);
+            if (scans) {
+                verifyRows(file);
+            }
             Header header = Header.load(file);
             if (!header.ref.equals(expected)) {
                 throw new UnusableBackupException("it is the file of container " + header.ref);
             }
-            long earliest = file.queryFirst(
-                    "SELECT min(coalesce((SELECT min(created) FROM version),?1), coalesce((SELECT min(created) FROM"
-                            + " former),?1))",
-                    row -> row.number(1), header.lastOperationMillis)
-                    .orElse(header.lastOperationMillis);
+            long earliest = !scans
+                    ? header.lastOperationMillis
+                    : file.queryFirst(
+                            "SELECT min(coalesce((SELECT min(created) FROM version),?1), coalesce((SELECT min(created) FROM"
+                                    + " former),?1))",
+                            row -> row.number(1), header.lastOperationMillis)
+                            .orElse(header.lastOperationMillis);
             return new BackupSummary(header.ref, header.account, header.name, header.isInUse(),
                     Instant.ofEpochMilli(earliest), Instant.ofEpochMilli(header.lastOperationMillis), header.level,
                     ReplicationProgressRow.progress(file, header),
@@ -111,18 +127,20 @@ public final class ContainerRestore {
     }
 
     /**
-     * Checksums take most of a large restore, and about half of the rows are metachunks, which a second thread reads.
+     * Verifies a file's pages and indexes, and on a second thread the checksums of its rows.
+     *
+     * @throws DamagedFileException if any is damaged
      */
-    private static void requireRows(Database file, Path copy) {
+    public static void verifyRows(Database file) {
         try (ExecutorService second = Executors.newSingleThreadExecutor()) {
-            CompletableFuture<Void> metachunks = CompletableFuture.runAsync(() -> {
-                try (Database reader = Database.openToRead(copy, ContainerSchema.FORMAT)) {
-                    reader.verifyTable("metachunk");
+            CompletableFuture<Void> rows = CompletableFuture.runAsync(() -> {
+                try (Database reader = Database.openToRead(file.file(), ContainerSchema.FORMAT)) {
+                    // The container and stream tables verify their own rows.
+                    reader.verifyAllRows(Set.of("container", "stream"));
                 }
             }, second);
-            // The container and stream tables verify their own rows.
-            file.verifyAllRows(Set.of("container", "stream", "metachunk"));
-            metachunks.join();
+            file.requireIntegrity();
+            rows.join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
@@ -160,6 +178,7 @@ public final class ContainerRestore {
             file.execute(ContainerSchema.BY_CREATED);
             // Policy checkpoints would miss the changes made below.
             ReviewTable.clear(file);
+            file.execute("DROP TABLE IF EXISTS withheld");
             Header header = Header.load(file);
             header.appliedPosition = LogPosition.START;
             HandoffState.clear(file, header);

@@ -10,6 +10,7 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
 import io.spillway.cluster.directory.container.ContainerSchema;
 import io.spillway.cluster.directory.container.Header;
@@ -106,7 +107,7 @@ public final class InlineBodies {
     }
 
     /** Empties the bodies of all versions that may not leave the site. It needs free space for a second file. */
-    public static void stripFromBackup(Path backup, InlineObjects.Unheld rule) throws IOException {
+    public static void stripFromBackup(Path backup, InlineObjects.Unheld rule, FormatLevel level) throws IOException {
         Path clean = backup.resolveSibling(backup.getFileName() + ".clean");
         Database.deleteWithCompanions(clean);
         try {
@@ -118,6 +119,9 @@ public final class InlineBodies {
                 file.update("BEGIN");
                 // An increment has no index that would order former versions by their IDs.
                 file.execute("CREATE UNIQUE INDEX IF NOT EXISTS former_version ON former (version)");
+                if (level.isAtLeast(FormatLevel.V27)) {
+                    MissingBodies.beginNotes(file, rule);
+                }
                 markExportable(file, rule, (key, id) -> VersionTable.listAfter(file, key, id, PAGE_SIZE));
                 markExportable(file, rule, (_, id) -> NoncurrentTable.listAfter(file, id, PAGE_SIZE));
                 markExportable(file, rule, (_, id) -> ExpiredTable.listAfter(file, id, PAGE_SIZE));
@@ -135,15 +139,21 @@ public final class InlineBodies {
 
     private static void markExportable(Database file, InlineObjects.Unheld rule,
             BiFunction<byte[], byte[], List<VersionRow>> after) {
+        boolean notesHolds = file.hasTable("withheld");
         for (List<VersionRow> page = after.apply(LOWEST_KEY, LOWEST_KEY); !page.isEmpty(); page = after
                 .apply(page.getLast().keyBytes(), page.getLast().rawId())) {
             for (VersionRow version : page) {
                 List<Long> bodies = file.queryAll(
                         "SELECT b.id FROM metachunk m JOIN body b ON b.id=m.body WHERE m.owner=?",
                         row -> row.number(1), version.rawId());
-                if (!bodies.isEmpty()
-                        && !rule.held().test(CandidatePage.toCandidate(file, version, false), version.isCurrent())) {
+                if (bodies.isEmpty()) {
+                    continue;
+                }
+                Candidate candidate = CandidatePage.toCandidate(file, version, false);
+                if (!rule.held().test(candidate, version.isCurrent())) {
                     bodies.forEach(body -> file.update("INSERT OR IGNORE INTO free VALUES (?)", body));
+                } else if (notesHolds) {
+                    bodies.forEach(body -> MissingBodies.note(file, body, rule, rule.heldSince().apply(candidate)));
                 }
             }
         }

@@ -162,7 +162,7 @@ public final class DirectoryBackups implements ContainerBackups, NamespaceBackup
                 InlineBodies.omitMoved(copy, target.get());
             }
             if (inline instanceof InlineObjects.Unheld rule) {
-                InlineBodies.stripFromBackup(copy, rule);
+                InlineBodies.stripFromBackup(copy, rule, router.level());
             }
             if (kind == Kind.INCREMENT) {
                 BackupIncrement.verify(copy);
