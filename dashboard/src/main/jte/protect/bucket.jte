@@ -24,6 +24,7 @@
 @if(bucket.state() == State.DELETED)<p class="notice warn">This bucket was deleted. Browse it as of an earlier moment to restore it.</p>@endif
 @if(bucket.cause() != null)<p class="notice bad key">${bucket.state() == State.UNKNOWN ? Words.capitalize(bucket.cause()) : "Protection " + Words.formatEmbeddedTimes(bucket.cause())}.</p>@endif
 @if(bucket.lost().versions() > 0)<p class="notice bad">Damaged, so that a restore would not bring them: ${Words.count(bucket.lost().versions(), "version")}@if(bucket.evidence() != null) (<span class="key">${String.join(", ", bucket.evidence().lostKeys())}</span>)@endif. See <code>spillway object lost</code>.</p>@endif
+@if(bucket.laterWrites() > 0)<p class="notice warn" id="later-writes">A restore stopped at the recovery point, and set aside ${Words.count(bucket.laterWrites(), "later write")}. <a href="${home}/later-writes">Take or discard them</a></p>@endif
 @if(wave != null)
 <p class="notice bad key" id="wave"><strong>An unusual wave:</strong> ${ChangeChart.describeChanges(wave.overwrites(), wave.deletes())} by access key <code>${wave.accessKey()}</code>, beginning at ${Words.formatTimeWithSeconds(wave.before())}. If it was not intended, revoke the key first. <a href="${new PastFolder(home, wave.before(), "").open("")}">Browse the bucket before the wave</a></p>
 <div class="deeds"><button data-dialog="dismiss">Dismiss the wave…</button></div>

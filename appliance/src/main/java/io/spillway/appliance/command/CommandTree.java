@@ -39,6 +39,7 @@ import io.spillway.cli.job.ActivityCommand;
 import io.spillway.cli.job.JobCommand;
 import io.spillway.cli.job.SourceCommand;
 import io.spillway.cli.protect.HistoryCommand;
+import io.spillway.cli.protect.LaterWritesCommand;
 import io.spillway.cli.protect.ProtectionCommand;
 import io.spillway.cli.protect.RollbackCommand;
 import io.spillway.cli.text.Paragraph;
@@ -90,6 +91,7 @@ final class CommandTree {
                             new Branch("mount", MountCommand::new),
                             new Branch("protection", ProtectionCommand::new),
                             new Branch("history", HistoryCommand::new),
+                            new Branch("later-writes", LaterWritesCommand::new),
                             new Branch("rollback", RollbackCommand::new),
                             new Branch("salvage", SalvageCommand::new)),
                     new Branch("object", ObjectNoun::new,

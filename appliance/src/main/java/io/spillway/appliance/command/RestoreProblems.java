@@ -28,17 +28,16 @@ final class RestoreProblems {
         List<String> problems = new ArrayList<>();
         if (rebuilt.totals().lost() > 0) {
             problems.add(
-                    ("the bytes of %s (%s), which were on the lost node only, or were deleted since the backup; they"
-                            + " are listed, and reading")
+                    "the bytes of %s (%s), which were on the lost node only, or were deleted since the backup"
                             .formatted(Plural.count(rebuilt.totals().lost(), "object"),
                                     new DataSize(rebuilt.totals().lostBytes()))
-                            + " one answers 503; their names are in "
+                            + "; their names are in "
                             + restored.lostList().map(Object::toString).orElse("no file")
                             + (rebuilt.containers().stream().flatMap(bucket -> bucket.protection().stream())
                                     .anyMatch(how -> how.fellBack() > 0)
-                                            ? ". Among them are keys that have their earlier content again, and"
-                                                    + " can be read"
-                                            : "")
+                                            ? ". Those written after a recovery point are left out; any others are"
+                                            : "; they are")
+                            + " listed, and reading one answers 503"
                             + report.reach().formerOwners().stream().findFirst()
                                     .map(owner -> ". Those that a former owner had tiered can still be read: before you"
                                             + " overwrite or delete any, restore with --former-owner " + owner)
@@ -135,12 +134,28 @@ final class RestoreProblems {
         return "bucket " + bucket.name()
                 + withdrawalReason(restored, bucket).map(" is incomplete: "::concat).or(() -> how.recoveryPoint()
                         .map(point -> " has every write before " + point.truncatedTo(ChronoUnit.SECONDS)
-                                + ", except held ones" + (losses ? " and any that need what is not restored" : "")))
-                        .orElse(" had no recovery point, because its first copy had not ended")
-                + (how.fellBack() == 0
+                                + ", except held ones" + (losses ? " and any that need what is not restored" : "")
+                                + (how.fellBack() > 0 ? ", and no later write" : "")))
+                        .orElse(" has no recovery point, so it comes from its newest backup, and may have writes"
+                                + " without earlier ones" + (how.fellBack() == 0
+                                        ? ""
+                                        : "; in " + Plural.count(how.fellBack(), "key")
+                                                + ", the earlier content is back"))
+                + (how.laterWrites() == 0
                         ? ""
-                        : "; in " + Plural.count(how.fellBack(), "key")
-                                + ", the earlier content is back, because later writes had not reached the target");
+                        : ". " + Plural.count(how.laterWrites(), "later write", "is", "are")
+                                + " set aside; see: spillway"
+                                + " bucket later-writes list " + bucket.name().localName());
+    }
+
+    /** Names the buckets that no target protected, and that therefore have no recovery point. */
+    private static Optional<String> describeUnprotected(RebuildResult rebuilt) {
+        List<String> names = rebuilt.containers().stream().filter(bucket -> bucket.protection().isEmpty())
+                .map(bucket -> bucket.name().value()).toList();
+        return names.stream().findFirst().map(first -> (names.size() == 1
+                ? "bucket " + first + " has no recovery point, so it comes"
+                : "%,d buckets, such as %s, have no recovery point, so each comes".formatted(names.size(), first))
+                + " from its newest backup");
     }
 
     /** Returns informational notes that indicate no data loss. */
@@ -162,6 +177,7 @@ final class RestoreProblems {
         report.rebuilt().containers()
                 .forEach(bucket -> bucket.protection().map(how -> describeProtection(restored, bucket, how))
                         .ifPresent(notes::add));
+        describeUnprotected(report.rebuilt()).ifPresent(notes::add);
         if (restored.packs().archived() > 0) {
             notes.add(Plural.count(restored.packs().archived(), "pack", "was", "were")
                     + " found but not read, because an archive class needs a retrieval first");

@@ -20,6 +20,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.cluster.directory.ContainerEntries;
 import io.spillway.policy.Policy;
@@ -155,6 +156,9 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
             return List.of();
         }
         ContainerRef bucket = findBucket().ref();
+        List<Generation> versions = readability.candidates()
+                .current(bucket, files.stream().map(file -> file.object().ref().key()).toList()).stream()
+                .flatMap(Optional::stream).map(Candidate::generation).toList();
         Map<Held, List<CheckedFile>> byPack = new HashMap<>();
         for (CheckedFile file : files) {
             readability.packs().objects().findByVersion(bucket, file.object().version()).ifPresentOrElse(
@@ -162,7 +166,7 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
                     () -> file.keepOnShare(Outcome.NOT_IN_TARGET, "its object was recalled or deleted meanwhile"));
         }
         try {
-            RestoreEvidence.Findings found = evidence.verify(bucket, byPack.keySet());
+            RestoreEvidence.Findings found = evidence.verify(bucket, byPack.keySet(), versions);
             List<ProvenFile> proven = new ArrayList<>();
             found.verified().forEach((pack, proof) -> byPack.getOrDefault(pack, List.of())
                     .forEach(file -> proven.add(new ProvenFile(file, proof))));

@@ -70,6 +70,8 @@ final class ProtectionMetrics {
                 bucket -> bucket.held().bytes());
         sum.accept(List.of("lost.versions", "Damaged versions that a restore would not bring."),
                 bucket -> bucket.lost().versions());
+        sum.accept(List.of("later.writes", "Writes after the recovery point that a restore has set aside."),
+                ProtectionAnswer::laterWrites);
         sum.accept(List.of("history.bytes", "Overwritten and deleted bytes that a bucket's history keeps."),
                 bucket -> bucket.history() == null ? 0 : bucket.history().kept().bytes());
     }

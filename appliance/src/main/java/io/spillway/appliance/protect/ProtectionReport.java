@@ -218,10 +218,11 @@ public final class ProtectionReport {
                             .map(wave -> new ProtectionAnswer.Wave(wave.before(), wave.by(),
                                     wave.overwrites(), wave.deletes()))
                             .orElse(null),
+                    engine.directory().queue().laterWrites().count(bucket.ref()),
                     claim.map(this::toEvidenceAnswer).orElse(null), AssessmentAnswer.of(assessment));
         } catch (ObjectStoreException e) {
             return new ProtectionAnswer(bucket.name().localName(), State.UNKNOWN, null, null, e.getMessage(), NONE,
-                    NONE, NONE, null, null, null,
+                    NONE, NONE, null, null, 0, null,
                     AssessmentAnswer.of(ProtectionAssessor.assessWithoutTarget(State.UNKNOWN,
                             String.valueOf(e.getMessage()), clock.instant())));
         }

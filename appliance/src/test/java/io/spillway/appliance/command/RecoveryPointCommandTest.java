@@ -48,4 +48,49 @@ class RecoveryPointCommandTest extends ServedScenario {
                 "more than 0 seconds ago");
         assertThat(run(4, "bucket protection --max-age 0s")).contains("bucket protection films --max-age 0s");
     }
+
+    @Test
+    void whatArrivedAfterTheRecoveryPointIsSetAsideUntilItIsTakenOrDiscarded() throws Exception {
+        for (String key : List.of("deleted", "edited", "replaced", "contested")) {
+            swift("PUT", "films/" + key, "old");
+        }
+        apply("films", "protect: { target: cold, every: 1h }");
+        run(0, "bucket protection films --wait");
+        var _ = moment();
+        swift("PUT", "films/pack", "lost".repeat(5000));
+        for (String key : List.of("index", "replaced", "contested", "unwanted")) {
+            swift("PUT", "films/" + key, "later");
+        }
+        swift("DELETE", "films/deleted", "");
+        send(request("POST", "films/edited", "").header("Content-Type", "text/later"));
+        run(0, "backup create --to cold");
+        node.close();
+
+        var restored = answer(restore("cold", "--master-key", folder.resolve("data/master.key")));
+        assertThat(String.join("\n", restored.notes())).contains("and no later write", "6 later writes are set aside",
+                "bucket parts has no recovery point");
+        serve(folder.resolve("restored-1/data"));
+        assertThat(swift("GET", "films", "").lines()).containsExactly("contested", "deleted", "edited", "replaced");
+        assertThat(swift("GET", "films/replaced", "")).isEqualTo("old");
+        assertThat(swift("GET", "films?format=json", "")).doesNotContain("text/later");
+        swift("PUT", "films/contested", "newest");
+        await(() -> run(0, "status").contains("later writes of bucket films"));
+        assertThat(run(0, "bucket later-writes list films"))
+                .contains("written 5 B index", "conflict 5 B contested", "deleted - deleted").doesNotContain("pack");
+
+        run(0, "bucket history purge films --before 0s --yes");
+        run(4, "bucket later-writes take films --prefix absent --yes");
+        assertThat(run(0, "bucket later-writes discard films --prefix unwanted --yes")).contains("Discarded 1 write");
+        assertThat(run(4, "bucket later-writes take films --yes")).contains("Took 3 writes",
+                "Delete not repeated: deleted", "contested stays: a client has written");
+        assertThat(swift("GET", "films", "").lines()).containsExactly("contested", "deleted", "edited", "index",
+                "replaced");
+        assertThat(swift("GET", "films/replaced", "")).isEqualTo("later");
+        assertThat(swift("GET", "films?format=json", "")).contains("text/later");
+        assertThat(swift("GET", "films/contested", "")).isEqualTo("newest");
+
+        run(0, "bucket later-writes take films --replace --yes");
+        assertThat(swift("GET", "films/contested", "")).isEqualTo("later");
+        assertThat(run(0, "bucket later-writes list films")).contains("No write is set aside");
+    }
 }

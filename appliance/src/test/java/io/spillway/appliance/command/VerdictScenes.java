@@ -30,6 +30,7 @@ final class VerdictScenes {
             bucket quota, bucket usage, bucket access explain, bucket mount
             bucket source list, bucket source remove, bucket source unschedule
             bucket history activity, bucket history dismiss, bucket history list, bucket history purge
+            bucket later-writes list
             object explain, object search, object link create, object link list, object link revoke
             object expired allow, object expired list
             function dead-letters, function delete, function deploy, function list, function logs, function quota
@@ -55,7 +56,8 @@ final class VerdictScenes {
 
     /** These need a machine that this test cannot set up. The named test has their scenes. */
     static final Map<String, String> ELSEWHERE = Map.of("site remove", "SharedTargetIT", "site launch", "RentedSiteIT",
-            "node doctor", "DoctorTest");
+            "node doctor", "DoctorTest", "bucket later-writes take", "RecoveryPointCommandTest",
+            "bucket later-writes discard", "RecoveryPointCommandTest");
 
     private static final String SLOWLY = " --rate 1KB --wait --timeout 1s";
     /** (module (memory (export "memory") 1) (func (export "_start"))) */

@@ -24,13 +24,14 @@ import org.jspecify.annotations.Nullable;
  * @param waiting versions that have yet to reach the target
  * @param held versions that a hold keeps on the premises
  * @param lost versions that a restore would not bring: they were lost before they reached the target, or there
+ * @param laterWrites the changes that a restore has set aside, because they came after its recovery point
  * @param evidence on which the recovery point rests; absent unless this site protects the bucket to a target
  * @param assessment whether the bucket would survive the loss of this site
  */
 @Serdeable
 public record ProtectionAnswer(String bucket, State state, @Nullable String target, @Nullable Instant recoveryPoint,
         @Nullable String cause, Amount waiting, Amount held, Amount lost, @Nullable History history,
-        @Nullable Wave wave, @Nullable Evidence evidence, @Nullable AssessmentAnswer assessment) {
+        @Nullable Wave wave, long laterWrites, @Nullable Evidence evidence, @Nullable AssessmentAnswer assessment) {
 
     /** How far the copies of a bucket have come, the worst first. */
     @Serdeable

@@ -146,7 +146,7 @@ public class ProtectionPages {
         return Visit.redirectTo(left.state() == ProtectionAnswer.State.DELETED ? "/protection" : link(visit, bucket));
     }
 
-    private static Visit visitInBucketNamespace(HttpRequest<?> request, String bucket) throws RefusedException {
+    static Visit visitInBucketNamespace(HttpRequest<?> request, String bucket) throws RefusedException {
         try {
             return PageAccess.currentVisit(request).inNamespace(new ContainerName(bucket).namespace());
         } catch (IllegalArgumentException e) {

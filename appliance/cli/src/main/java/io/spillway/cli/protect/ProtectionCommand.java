@@ -127,6 +127,10 @@ public final class ProtectionCommand extends ConsoleCommand implements Callable<
                                                 ? ""
                                                 : ": " + PrintableWriter.line(String.join(", ", evidence.lostKeys())))
                                         + "; see: spillway object lost"));
+        if (bucket.laterWrites() > 0) {
+            text.append(row("later writes", "%,d were set aside by a restore; see: spillway bucket later-writes list %s"
+                    .formatted(bucket.laterWrites(), bucket.bucket())));
+        }
         ProtectionAnswer.History history = bucket.history();
         if (history == null) {
             return text + row("history", "none");

@@ -34,6 +34,8 @@ record RouteRules(String method, String path) {
     private static final Map<String, Set<String>> MAY_BE_EMPTY = Map.ofEntries(
             Map.entry("expired/*/restore", Set.of("prefix")),
             Map.entry("free-jobs", Set.of("prefix")),
+            Map.entry("protection/*/later-writes/take", Set.of("prefix")),
+            Map.entry("protection/*/later-writes/discard", Set.of("prefix")),
             Map.entry("functions", Set.of("module", "on", "filter", "role", "hosts", "memory", "timeout", "maxOutput")),
             // The route refuses it, since leaving it out is no remedy.
             Map.entry("keys/*/revoke", Set.of("since")),

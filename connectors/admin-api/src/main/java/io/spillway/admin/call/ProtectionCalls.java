@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.Map;
 
 import io.spillway.admin.Call;
+import io.spillway.admin.LaterWritesAnswer;
 import io.spillway.admin.ProtectionAnswer;
 import io.spillway.admin.RollbackAnswer;
 
@@ -42,6 +43,20 @@ public final class ProtectionCalls {
     public static Call<ProtectionAnswer> purge(String bucket, Instant before) {
         return Call.post(ProtectionAnswer.class, "/v1/protection/%s/purge", bucket)
                 .with(Map.of("before", before.toString()));
+    }
+
+    public static Call<LaterWritesAnswer> laterWrites(String bucket, long after) {
+        return Call.get(LaterWritesAnswer.class, "/v1/protection/%s/later-writes", bucket).with(Map.of("after", after));
+    }
+
+    public static Call<LaterWritesAnswer> takeLaterWrites(String bucket, String prefix, boolean replace, long after) {
+        return Call.post(LaterWritesAnswer.class, "/v1/protection/%s/later-writes/take", bucket)
+                .with(Map.of("prefix", prefix, "replace", replace, "after", after));
+    }
+
+    public static Call<LaterWritesAnswer> discardLaterWrites(String bucket, String prefix, long after) {
+        return Call.post(LaterWritesAnswer.class, "/v1/protection/%s/later-writes/discard", bucket)
+                .with(Map.of("prefix", prefix, "after", after));
     }
 
     /** @param wanted {@code bucket} and {@code to}, and maybe {@code prefix} or {@code key} */

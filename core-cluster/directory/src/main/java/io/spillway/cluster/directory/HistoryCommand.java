@@ -8,6 +8,7 @@ import java.util.Optional;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.history.LaterWrites;
 import io.spillway.cluster.api.history.ProtectionQueue;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
@@ -74,6 +75,20 @@ public sealed interface HistoryCommand extends ContainerCommand {
         @Override
         public FormatLevel minimumLevel() {
             return FormatLevel.V26;
+        }
+    }
+
+    /** Takes or discards writes that a restore has set aside. */
+    record SettleLaterWrites(ContainerRef container, List<Long> ids, LaterWrites.Decision decision, Graces graces)
+            implements
+                HistoryCommand {
+        public SettleLaterWrites {
+            ids = List.copyOf(ids);
+        }
+
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V27;
         }
     }
 

@@ -219,7 +219,8 @@ public final class TieringEngine implements AutoCloseable {
                 directory.stateStore(), node.cluster(), clock);
         var importBackups = new ImportBackups(backups, ports.targets(), directory.candidates(), directory.stateStore(),
                 alarms, tools.clock());
-        verifier = new CopyVerifier(directory.candidates(), backups, retention, importBackups, backupCheck, clock);
+        verifier = new CopyVerifier(directory.candidates(), directory.queue(), backups, retention, importBackups,
+                backupCheck, clock);
         var releaser = new Releaser(journal, ports.targets(), breaker, gate, verifier, ports.store().chunks(), former,
                 alarms, failpoints);
         collector = new RemoteCollector(ports.ledDirectory().garbage(), backups,

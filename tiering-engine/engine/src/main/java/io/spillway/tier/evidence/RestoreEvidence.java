@@ -17,6 +17,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.tier.backup.BackupCheck;
@@ -62,9 +63,12 @@ public final class RestoreEvidence {
     /**
      * Gets the verifier's proof for each pack that is not known to be damaged, and reports new damage.
      *
-     * @throws IOException if a target, its backups or the recovery key cannot be relied on now
+     * @param versions those in the packs that the caller will rely on
+     * @throws IOException if a target, its backups, the recovery point or the recovery key cannot be relied on now
      */
-    public Findings verify(ContainerRef bucket, Set<Held> needed) throws IOException, ObjectStoreException {
+    public Findings verify(ContainerRef bucket, Set<Held> needed, List<Generation> versions)
+            throws IOException, ObjectStoreException {
+        verifier.requireRecoveryPoint(bucket, versions);
         var found = new Findings(new HashMap<>(), new HashMap<>());
         Function<Held, Optional<Loss>> known = packs.knownLossLookup();
         needed.forEach(

@@ -15,7 +15,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.tier.targets.Targets;
 
-/** The two alarms of a bucket: its recovery point is behind, and a wave of overwrites or deletes. */
+/** The alarms of a bucket: its recovery point is behind, it had a wave of changes, or writes are set aside. */
 public final class ProtectionAlarms {
     /** Beyond two rounds: one upload and one backup may take this long without a fault. */
     private static final Duration LAG_TOLERANCE = Duration.ofMinutes(1);
@@ -55,6 +55,14 @@ public final class ProtectionAlarms {
         wave.ifPresentOrElse(
                 found -> ports.alarms().raise(waveSubject(), found.describe(bucket.name())),
                 () -> ports.alarms().clear(waveSubject()));
+        long later = ports.queue().laterWrites().count(bucket.ref());
+        if (later > 0) {
+            ports.alarms().raise(AlarmKind.LATER_WRITES.of(bucket.name()), ("are set aside, because they came after the"
+                    + " recovery point of a restore (%,d); see: spillway bucket later-writes list %s")
+                    .formatted(later, bucket.name().localName()));
+        } else {
+            ports.alarms().clear(AlarmKind.LATER_WRITES.of(bucket.name()));
+        }
         Optional<String> lag = state.writing() && state.target().isPresent()
                 ? describeLag(state.target().get(), state.progress(), now.minus(every.multipliedBy(2))
                         .minus(LAG_TOLERANCE), failure)
@@ -103,5 +111,6 @@ public final class ProtectionAlarms {
     void clear() {
         ports.alarms().clear(lagSubject(bucket.name()));
         ports.alarms().clear(waveSubject());
+        ports.alarms().clear(AlarmKind.LATER_WRITES.of(bucket.name()));
     }
 }

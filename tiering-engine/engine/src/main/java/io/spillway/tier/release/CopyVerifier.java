@@ -14,12 +14,15 @@ import java.util.Set;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.history.ProtectionQueue;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.CopyProof;
 import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.tier.backup.Backup;
@@ -37,7 +40,7 @@ import io.spillway.tier.targets.Target;
  * <ul>
  * <li>the target belongs to this appliance, and no other copy of the appliance disputes it;
  * <li>the recovery key is confirmed, if the copy or its backup is encrypted, or the account uses server-side encryption;
- * <li>a backup in the target names the copy;
+ * <li>a backup in the target names the copy, and a protected bucket's recovery point has passed its write;
  * <li>the target confirms the copy's length, checksum and last byte.
  * </ul>
  * The three callers differ only in how the backup comes about, and in how well the key must be kept.
@@ -46,16 +49,19 @@ public final class CopyVerifier {
     private static final Duration MAX_COMMIT_DELAY = Duration.ofHours(1);
 
     private final Candidates candidates;
+    private final ProtectionQueue queue;
     private final BackupMaker backups;
     private final RetentionKeeper retention;
     private final ImportBackups imports;
     private final BackupCheck check;
     private final Clock clock;
 
-    public CopyVerifier(Candidates candidates, BackupMaker backups, RetentionKeeper retention, ImportBackups imports,
+    public CopyVerifier(Candidates candidates, ProtectionQueue queue, BackupMaker backups, RetentionKeeper retention,
+            ImportBackups imports,
             BackupCheck check,
             Clock clock) {
         this.candidates = candidates;
+        this.queue = queue;
         this.backups = backups;
         this.retention = retention;
         this.imports = imports;
@@ -143,6 +149,12 @@ public final class CopyVerifier {
         }
     }
 
+    /** Leaves out the moves of versions that a restore might set aside. */
+    List<Intent> withinRecoveryPoint(ContainerRef bucket, List<Intent> due) throws ObjectStoreException {
+        Set<VersionId> beyond = queue.findBeyondRecoveryPoint(bucket, due.stream().map(Intent::generation).toList());
+        return due.stream().filter(intent -> !beyond.contains(intent.generation().version())).toList();
+    }
+
     /**
      * Backs up the bucket, and locks what its releases depend on.
      *
@@ -183,6 +195,14 @@ public final class CopyVerifier {
         private final Map<String, Instant> backedUp = new HashMap<>();
 
         private Freeing() {}
+
+        /** @throws IOException if a restore might set one of these versions aside */
+        public void requireRecoveryPoint(ContainerRef bucket, List<Generation> versions)
+                throws IOException, ObjectStoreException {
+            if (!queue.findBeyondRecoveryPoint(bucket, versions).isEmpty()) {
+                throw new IOException("the bucket's recovery point is older than their objects");
+            }
+        }
 
         /** @param newest when the last of the packs was uploaded */
         public BackedUpTarget prepare(ContainerRef bucket, Target target, Collection<RemoteObject> packs,

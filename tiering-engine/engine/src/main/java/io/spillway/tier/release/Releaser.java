@@ -81,11 +81,14 @@ public final class Releaser {
             return waiting;
         }
         try {
-            Optional<BackedUpTarget> ready = verifier.prepareRelease(container, target.get(), due, groupByPack(due));
-            // Releases deferred to the next backup do not count as waiting.
+            List<Intent> covered = verifier.withinRecoveryPoint(container, due);
+            Optional<BackedUpTarget> ready = covered.isEmpty()
+                    ? Optional.empty()
+                    : verifier.prepareRelease(container, target.get(), covered, groupByPack(covered));
+            // Releases deferred to the next backup or recovery point do not count as waiting.
             return ready.isEmpty()
                     ? ReleaseCount.NONE
-                    : releaseConcurrently(target.get(), ready.get(), due, heartbeat)
+                    : releaseConcurrently(target.get(), ready.get(), covered, heartbeat)
                             .plus(new ReleaseCount(0, 0, 0, ready.get().sentBackup() ? 1 : 0));
         } catch (NotTrustedException e) {
             // An alarm tells the operator what to do. Like a grace period, this holds up no policy run.

@@ -166,10 +166,10 @@ class ProtectionTest extends ProtectedScenario {
         assertThat(burnAndRestore(line).lost()).extracting(lost -> lost.key().value()).contains("k", "new");
         assertThat(node.read("k")).isEqualTo(bytes(1, SMALL));
         assertThat(report.rebuilt().containers().getFirst().protection())
-                .contains(new RebuildResult.Protected(published, 1));
-        assertThat(node.list()).as("a lost object stays listed").contains("new");
+                .contains(new RebuildResult.Protected(published, 2, 0));
+        assertThat(node.list()).containsExactly("k");
         isCurrent();
-        assertThat(rollBack(good.plusSeconds(3600)).done().count(History.Action.GONE)).isOne();
+        assertThat(rollBack(good.plusSeconds(3600)).done().count(History.Action.GONE)).isEqualTo(2);
         assertThat(node.read("k")).isEqualTo(bytes(1, SMALL));
     }
 
@@ -191,11 +191,9 @@ class ProtectionTest extends ProtectedScenario {
         assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
 
         var _ = burnAndRestore(BOTH);
-        assertThat(node.list()).containsExactly("moved", "moved-here", "replaced");
-        assertThat(node.read("replaced")).isEqualTo(bytes(1, SMALL));
+        assertThat(node.list()).containsExactly("moved");
         assertThat(node.read("moved")).isEqualTo(bytes(1, SMALL));
 
-        node.delete("moved-here");
         var _ = moment();
         round();
         assertThat(burnAndRestore(BOTH).lost()).as("a second restore").isEmpty();

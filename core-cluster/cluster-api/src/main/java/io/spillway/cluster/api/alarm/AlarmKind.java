@@ -199,6 +199,9 @@ public enum AlarmKind {
     CHANGE_WAVE(CRITICAL, "changes in bucket $1", "/protection/$1",
             "bucket $1 had an unusual wave of overwrites or deletes",
             "If nobody meant it, revoke the access key and roll the bucket back"),
+    LATER_WRITES(WARNING, "later writes of bucket $1", "/protection/$1",
+            "a restore has set aside the writes to bucket $1 that came after its recovery point",
+            "Take or discard them"),
     // Jobs and deliveries.
     JOB(WARNING, "job $1", "/work",
             "$0 needs an operator",

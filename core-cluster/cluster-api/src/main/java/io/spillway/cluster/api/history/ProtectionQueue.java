@@ -3,6 +3,7 @@ package io.spillway.cluster.api.history;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.VersionId;
@@ -55,6 +56,11 @@ public interface ProtectionQueue {
      * @param time when {@code before} was read
      */
     void publishRecoveryPoint(ContainerRef bucket, Progress before, Instant time) throws ObjectStoreException;
+
+    /** Returns those of these versions that a restore might set aside, because they changed after the recovery point. */
+    Set<VersionId> findBeyondRecoveryPoint(ContainerRef bucket, List<Generation> versions) throws ObjectStoreException;
+
+    LaterWrites laterWrites();
 
     /** Versions that entered the history together. */
     record Batch(long id, List<Candidate> versions) {}

@@ -48,10 +48,11 @@ public record RebuildResult(List<Container> containers, Totals totals, List<Find
     /**
      * How far a protected container is complete.
      *
-     * @param recoveryPoint empty if its first copy had not ended
-     * @param fellBack keys that have their earlier content, because their last write had not reached the target
+     * @param recoveryPoint the moment whose state it has; empty if it has none, and comes from its newest backup
+     * @param fellBack keys that differ from the backup, because writes had not reached the target
+     * @param laterWrites the changes after the recovery point that did arrive, and are set aside
      */
-    public record Protected(Optional<Instant> recoveryPoint, long fellBack) {}
+    public record Protected(Optional<Instant> recoveryPoint, long fellBack, long laterWrites) {}
 
     /**
      * Counts over all containers.

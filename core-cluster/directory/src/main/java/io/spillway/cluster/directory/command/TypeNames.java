@@ -98,6 +98,7 @@ final class TypeNames {
             Map.entry(HistoryCommand.CorrectHistoryTimes.class, "correct-history-times"),
             Map.entry(HistoryCommand.NoteWave.class, "note-wave"),
             Map.entry(HistoryCommand.SettleWave.class, "settle-wave"),
+            Map.entry(HistoryCommand.SettleLaterWrites.class, "settle-later-writes"),
             Map.entry(HistoryCommand.SeedProtection.class, "seed-protection"),
             Map.entry(HistoryCommand.MarkUnprotected.class, "mark-unprotected"),
             Map.entry(HistoryCommand.PublishRecoveryPoint.class, "recovery-point"),

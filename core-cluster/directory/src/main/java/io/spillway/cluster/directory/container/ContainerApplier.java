@@ -26,6 +26,7 @@ import io.spillway.cluster.directory.container.history.HistoryActivity;
 import io.spillway.cluster.directory.container.history.HistoryBatches;
 import io.spillway.cluster.directory.container.history.HistoryClock;
 import io.spillway.cluster.directory.container.history.HistoryLog;
+import io.spillway.cluster.directory.container.history.LaterWriteTable;
 import io.spillway.cluster.directory.container.history.ProtectionRow;
 import io.spillway.cluster.directory.container.history.Rollbacks;
 import io.spillway.cluster.directory.container.history.UnprotectedTable;
@@ -100,6 +101,7 @@ public final class ContainerApplier {
             case HistoryCommand.CorrectHistoryTimes _ -> HistoryClock.correctIfAhead(tx);
             case HistoryCommand.NoteWave note -> HistoryActivity.noteWave(tx, note.wave());
             case HistoryCommand.SettleWave _ -> HistoryActivity.settleWave(tx);
+            case HistoryCommand.SettleLaterWrites settle -> LaterWriteTable.settle(tx, settle);
             case HistoryCommand.SeedProtection _ -> UnprotectedTable.enqueueExistingVersions(tx);
             case HistoryCommand.MarkUnprotected mark -> UnprotectedTable.markUnprotected(tx, mark);
             case HistoryCommand.PublishRecoveryPoint publish -> ProtectionRow.publishRecoveryPoint(tx, publish);
@@ -293,7 +295,8 @@ public final class ContainerApplier {
     }
 
     private static Outcome close(Transaction tx, FileCommand.CloseFile command) {
-        if (tx.header().objects > 0 || tx.header().openUploads > 0 || ExpiryBatchTable.countDivergent(tx.file()) > 0) {
+        if (tx.header().objects > 0 || tx.header().openUploads > 0 || ExpiryBatchTable.countDivergent(tx.file()) > 0
+                || (tx.header().state == Header.State.OPEN && LaterWriteTable.count(tx.file()) > 0)) {
             return new Outcome.Refused(new Refusal.ContainerNotEmpty());
         }
         WriteTable.abandonOpen(tx);
@@ -304,6 +307,7 @@ public final class ContainerApplier {
         }
         ChangeTable.deleteDroppedFollowers(tx);
         ExpiredTable.makeAllDue(tx);
+        command.graces().ifPresent(graces -> LaterWriteTable.clear(tx, graces));
         tx.header().state = Header.State.CLOSED;
         return new Outcome.Done();
     }

@@ -2,8 +2,10 @@ package io.spillway.cluster.directory.container.backup;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 import io.spillway.cluster.api.history.ProtectionQueue.Standing;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -13,6 +15,7 @@ import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.container.history.HistoryBatches;
 import io.spillway.cluster.directory.container.history.HistoryLog;
 import io.spillway.cluster.directory.container.history.KeyAsOf;
+import io.spillway.cluster.directory.container.history.LaterWriteTable;
 import io.spillway.cluster.directory.container.history.ProtectionRow;
 import io.spillway.cluster.directory.container.history.Rollbacks;
 import io.spillway.cluster.directory.container.history.UnprotectedTable;
@@ -22,9 +25,10 @@ import io.spillway.cluster.directory.container.version.VersionRow.RowTable;
 import io.spillway.cluster.directory.container.version.VersionTable;
 
 /**
- * Makes the most of a restored file that names writes whose data never reached the target. A key whose current version
- * is lost returns to its last readable one. A key that was deleted after such a write comes back, because the two may
- * have been a move. A lost key without an earlier version stays, so that it is listed as lost.
+ * Deals with a restored file that names writes whose data never reached the target. First, each key whose current
+ * version is lost returns to its last readable one, and a key that was deleted after such a write comes back, because
+ * the two may have been a move. A bucket without a recovery point stays so. Any other then returns to the moment before
+ * its first lost write, and the difference is what an operator can take.
  */
 final class Fallback {
     /** How long a version is retained if its volumes are missing at a restore, in case they return. */
@@ -59,17 +63,26 @@ final class Fallback {
                 ? HistoryLog.lastTimeUpTo(tx.file(), now.toEpochMilli())
                         .orElse(protection.since() <= now.toEpochMilli() ? protection.since() : 0)
                 : made.toEpochMilli();
-        long point = Math.min(covered, UnprotectedTable.oldestWaitingTime(tx.file()).orElse(Long.MAX_VALUE) - 1);
+        boolean copied = protection.seed() == null
+                && UnprotectedTable.oldestWaitingTime(tx.file()).filter(time -> time == 0).isEmpty();
         protection.withRecoveryPoint(null, null).store(tx);
         var fallback = new Fallback(tx, volumes);
         long first = fallback.markLost();
-        long keys = 0;
-        for (ObjectKey key : HistoryLog.keysSince(tx.file(), first)) {
-            keys += fallback.fallBack(key, first, protection.since()) ? 1 : 0;
+        long point = Math.min(covered, first - 1);
+        boolean hasPoint = copied && point > 0 && first >= protection.since();
+        List<ObjectKey> keys = HistoryLog.keysSince(tx.file(), first);
+        long earlierWrites = LaterWriteTable.count(tx.file());
+        if (hasPoint) {
+            LaterWriteTable.noteDeletes(tx, keys, first - 1);
+        }
+        Set<ObjectKey> changed = new HashSet<>();
+        keys.stream().filter(key -> fallback.fallBack(key, first, protection.since())).forEach(changed::add);
+        if (hasPoint) {
+            LaterWriteTable.returnTo(tx, keys, first - 1, fallback::isLost, MISSING_VOLUME_GRACE_MILLIS, changed::add);
         }
         HistoryBatches.markMissingBatches(tx, volumes);
-        return Optional.of(new RebuildResult.Protected(
-                Optional.of(Instant.ofEpochMilli(point)).filter(_ -> point > 0 && protection.seed() == null), keys));
+        return Optional.of(new RebuildResult.Protected(Optional.of(Instant.ofEpochMilli(point)).filter(_ -> hasPoint),
+                changed.size(), LaterWriteTable.count(tx.file()) - earlierWrites));
     }
 
     private boolean isLost(VersionRow row) {

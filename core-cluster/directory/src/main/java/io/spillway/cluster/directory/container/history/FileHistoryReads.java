@@ -11,11 +11,13 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.history.History.Action;
 import io.spillway.cluster.api.history.History.Step;
+import io.spillway.cluster.api.history.LaterWrites;
 import io.spillway.cluster.api.history.ProtectionQueue;
 import io.spillway.cluster.api.history.ProtectionQueue.Standing;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.directory.ClockFault;
 import io.spillway.cluster.directory.container.ContainerSchema;
 import io.spillway.cluster.directory.container.Header;
@@ -183,5 +185,24 @@ public abstract class FileHistoryReads implements HistoryReads {
     @Override
     public Optional<ProtectionQueue.Batch> unreleased(Instant before) {
         return HistoryBatches.findUnreleasedBatch(file, before);
+    }
+
+    @Override
+    public List<VersionId> changedAfter(Instant moment, List<Generation> versions) {
+        return versions.stream()
+                .filter(version -> HistoryLog.eventsOfKeyAfter(file, version.key().utf8(), moment.toEpochMilli())
+                        .stream().anyMatch(event -> event.kind() != HistoryLog.Kind.REMOVED
+                                && Ids.toVersionId(event.version()).equals(version.version())))
+                .map(Generation::version).toList();
+    }
+
+    @Override
+    public long countLaterWrites() {
+        return LaterWriteTable.count(file);
+    }
+
+    @Override
+    public List<LaterWrites.LaterWrite> laterWrites(long after, int limit) {
+        return LaterWriteTable.list(file, after, limit);
     }
 }

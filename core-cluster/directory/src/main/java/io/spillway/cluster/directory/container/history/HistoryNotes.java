@@ -38,6 +38,17 @@ public record HistoryNotes<T>(String kind, Class<T> type) {
         return select(file, "id>=? ORDER BY id", Long.MIN_VALUE);
     }
 
+    List<T> listAfter(Database file, long id, int limit) {
+        return select(file, "id>? ORDER BY id LIMIT " + limit, id);
+    }
+
+    long count(Database file) {
+        return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V26)
+                ? file.queryFirst("SELECT count(*) FROM history_note WHERE kind=?", row -> row.number(1), kind)
+                        .orElseThrow()
+                : 0;
+    }
+
     private List<T> select(Database file, String condition, long id) {
         return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V26)
                 ? file.queryAll("SELECT * FROM history_note WHERE kind=? AND " + condition, this::read, kind, id)
@@ -55,6 +66,10 @@ public record HistoryNotes<T>(String kind, Class<T> type) {
 
     public void put(Transaction tx, long id, T note) {
         tx.file().updateChecked("REPLACE INTO history_note VALUES (?,?,?,?)", kind, id, Cbor.encode(note, type));
+    }
+
+    void remove(Transaction tx, long id) {
+        tx.file().update("DELETE FROM history_note WHERE kind=? AND id=?", kind, id);
     }
 
     public void removeFrom(Transaction tx, long id) {

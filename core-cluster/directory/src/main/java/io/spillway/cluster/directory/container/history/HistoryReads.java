@@ -6,10 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.history.LaterWrites;
 import io.spillway.cluster.api.history.ProtectionQueue;
 import io.spillway.cluster.api.history.ProtectionQueue.Standing;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.directory.ClockFault;
 
 /** The reads behind {@link History} and {@link ProtectionQueue}. Their times are the directory's, in milliseconds. */
@@ -35,4 +37,10 @@ public interface HistoryReads {
     List<ProtectionQueue.Queued> unprotected(Standing standing, Instant from, Optional<VersionId> after, int limit);
 
     Optional<ProtectionQueue.Batch> unreleased(Instant before);
+
+    List<VersionId> changedAfter(Instant moment, List<Generation> versions);
+
+    long countLaterWrites();
+
+    List<LaterWrites.LaterWrite> laterWrites(long after, int limit);
 }

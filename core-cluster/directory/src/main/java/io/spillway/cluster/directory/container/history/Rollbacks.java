@@ -36,7 +36,7 @@ import io.spillway.cluster.directory.sqlite.Database;
 /** Returns keys to what they were, by moving rows between the tables of versions. No bytes move. */
 public final class Rollbacks {
     /** A rollback can be undone for this long, even if the history is shorter or off. */
-    private static final long UNDO_WINDOW_MILLIS = Expiry.UNDELETE_PERIOD.toMillis();
+    static final long UNDO_WINDOW_MILLIS = Expiry.UNDELETE_PERIOD.toMillis();
     /** A restored version that a rule had expired is exempt from rules for this long, as after an undelete. */
     private static final Duration EXEMPTION_PERIOD = Duration.ofDays(30);
 
@@ -132,7 +132,7 @@ public final class Rollbacks {
         return tx.withOrigin(new Origin(HistoryLog.ROLLBACK.by(), Origin.Way.COPY));
     }
 
-    private static void restoreVersion(Transaction tx, ObjectKey key, VersionRow row, long keep) {
+    static void restoreVersion(Transaction tx, ObjectKey key, VersionRow row, long keep) {
         if (!row.value().named()) {
             VersionTable.findRow(tx.file(), key, VersionId.NULL).ifPresent(other -> {
                 if (other.value().lock().isInForce(tx)) {

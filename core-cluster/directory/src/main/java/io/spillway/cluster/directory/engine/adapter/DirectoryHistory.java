@@ -4,11 +4,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.history.LaterWrites;
 import io.spillway.cluster.api.history.ProtectionQueue;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
@@ -25,7 +27,7 @@ import io.spillway.cluster.directory.engine.ContainerCreation;
 import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 
 /** Implements bucket history and the protection queue on the container files. */
-public final class DirectoryHistory implements History, ProtectionQueue {
+public final class DirectoryHistory implements History, ProtectionQueue, LaterWrites {
 
     private final DirectoryRouter router;
     private final ContainerCreation containers;
@@ -196,5 +198,43 @@ public final class DirectoryHistory implements History, ProtectionQueue {
                     versions.subList(from, Math.min(versions.size(), from + MAX_KEYS)),
                     router.settings().graces()));
         }
+    }
+
+    @Override
+    public Set<VersionId> findBeyondRecoveryPoint(ContainerRef bucket, List<Generation> versions)
+            throws ObjectStoreException {
+        State state = state(bucket);
+        if (state.target().isEmpty() || !state.writing()) {
+            return Set.of();
+        }
+        Optional<Instant> published = state.progress().recoveryPoint();
+        // The first recovery point will be no earlier than the oldest new write that still waits.
+        Instant point = published.isPresent()
+                ? published.get()
+                : listQueued(bucket, Standing.WAITING, Instant.ofEpochMilli(1), Optional.empty(), 1).stream()
+                        .findFirst().map(oldest -> oldest.time().minusMillis(1)).orElse(Instant.MAX);
+        return point.equals(Instant.MAX)
+                ? Set.of()
+                : Set.copyOf(router.read(bucket, reads -> reads.changedAfter(point, versions)));
+    }
+
+    @Override
+    public LaterWrites laterWrites() {
+        return this;
+    }
+
+    @Override
+    public long count(ContainerRef bucket) throws ObjectStoreException {
+        return router.read(bucket, ContainerReads::countLaterWrites);
+    }
+
+    @Override
+    public List<LaterWrite> list(ContainerRef bucket, long after, int limit) throws ObjectStoreException {
+        return router.read(bucket, reads -> reads.laterWrites(after, limit));
+    }
+
+    @Override
+    public void settle(ContainerRef bucket, List<Long> ids, Decision decision) throws ObjectStoreException {
+        apply(new HistoryCommand.SettleLaterWrites(bucket, ids, decision, router.settings().graces()));
     }
 }

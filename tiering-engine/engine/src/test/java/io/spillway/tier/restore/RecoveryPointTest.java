@@ -1,0 +1,108 @@
+package io.spillway.tier.restore;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Random;
+
+import io.spillway.cluster.api.account.Usage;
+import io.spillway.cluster.api.history.LaterWrites;
+import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.restore.RebuildResult;
+import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.tier.node.TestNode;
+import io.spillway.tier.protect.LaterWriteReview;
+import io.spillway.tier.run.RunRequest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** A restore returns a bucket to its recovery point, and nothing relies on what is beyond that point. */
+class RecoveryPointTest extends ProtectedScenario {
+    private RebuildResult.Protected restoreNewestBackup() throws Exception {
+        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
+        node.close();
+        RestoreReport report = LostNode.of(folder, clock).restore();
+        node = open();
+        protect(BOTH);
+        return report.rebuilt().containers().getFirst().protection().orElseThrow();
+    }
+
+    /** Inline objects are in every backup, and so overtake larger ones. */
+    private void putInline(String key, int seed) throws Exception {
+        node.put(key, bytes(seed, 100));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void aRestoredBucketIsAsItWasAtItsRecoveryPoint(long seed) throws Exception {
+        var random = new Random(seed);
+        protect(BOTH);
+        if (seed % 2 == 0) {
+            store().setVersioning(node.context(), TestNode.BUCKET, Versioning.ENABLED);
+        }
+        changeRandomly(random);
+        round();
+        Map<String, String> atThePoint = contents();
+        Instant point = moment();
+        node.put("pack", bytes(0, SMALL));
+        changeRandomly(random);
+        Map<String, String> arrived = contents();
+        for (String key : node.list()) {
+            if (node.stat(key).size() == SMALL) {
+                arrived.remove(key);
+            }
+        }
+
+        assertThat(restoreNewestBackup().recoveryPoint().orElseThrow()).isBetween(point, point.plusSeconds(2));
+        assertThat(contents()).isEqualTo(atThePoint);
+        assertThat(node.cluster().directory().recount(bucket)).isEqualTo(Usage.NONE);
+
+        clock.advance(MONTH.multipliedBy(2));
+        collectLocal();
+        var _ = restoreNewestBackup();
+        assertThat(new LaterWriteReview(node.engine().readability(), node.directory().levels())
+                .settle(node.bucket(), LaterWrites.Decision.TAKE, "", 0).writes()).isNotEmpty()
+                .allMatch(write -> write.obstacle().isEmpty());
+        assertThat(contents()).containsAllEntriesOf(arrived);
+        assertThat(node.cluster().directory().recount(bucket)).isEqualTo(Usage.NONE);
+    }
+
+    private void changeRandomly(Random random) throws Exception {
+        for (int i = 0; i < 30; i++) {
+            String key = "k" + random.nextInt(8);
+            switch (node.list().contains(key) ? random.nextInt(4) : random.nextInt(2)) {
+                case 0 -> putInline(key, random.nextInt());
+                case 1 -> node.put(key, bytes(random.nextInt(), SMALL));
+                case 2 -> node.delete(key);
+                default -> {
+                    if (!history().state(bucket).versioned()) {
+                        node.rename(key, "k" + (8 + random.nextInt(3)) + key);
+                    }
+                }
+            }
+            clock.advance(Duration.ofMillis(random.nextInt(2)));
+        }
+    }
+
+    @Test
+    void theLocalCopyOfALaterWriteStaysUntilTheRecoveryPointHasPassedIt() throws Exception {
+        PolicyVersion policy = protect(BOTH, "{ name: old, when: 'object.key != \"pack\"', then: { tier: deep } }");
+        node.put("earlier", bytes(1, SMALL));
+        round();
+        var _ = moment();
+        node.put("pack", bytes(2, SMALL));
+        node.put("later", bytes(3, SMALL));
+
+        var _ = node.engine().run(new RunRequest(policy, monthAhead(), RunRequest.Reach.EVERYTHING));
+        assertThat(node.engine().awaitRunMoves("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
+        assertThat(node.candidate("earlier").local()).isFalse();
+        assertThat(node.candidate("later").local()).isTrue();
+
+        round();
+        assertThat(node.engine().awaitRunMoves("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
+        assertThat(node.candidate("later").local()).isFalse();
+    }
+}
