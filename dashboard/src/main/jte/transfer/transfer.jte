@@ -4,6 +4,7 @@
 @import io.spillway.dashboard.Remedies
 @import io.spillway.dashboard.Visit
 @import io.spillway.dashboard.Words
+@import io.spillway.dashboard.protect.PastFolder
 @param Visit visit
 @param TransferPages.Shown shown
 !{var job = shown.job(); var plan = job.plan(); var busy = TransferPages.Shown.isBusy(job);}
@@ -15,7 +16,7 @@
 <p class="path"><a href="/offload?step=offload">Offload</a> /</p>
 @endif
 <h1>${Words.capitalize(job.kind())}</h1>
-<p class="key">@template.transfer.state(job = job) From <code>${job.source()}</code> to <code>${job.destination()}</code></p>
+<p class="key">@template.transfer.state(job = job) From <code>${job.source()}</code>@if(job.asOf() != null) as of ${PastFolder.formatExactTime(job.asOf())}@endif to <code>${job.destination()}</code></p>
 @if(job.problem() != null)
 <p class="notice bad">${Remedies.forPage(Words.capitalize(job.problem()))}.</p>
 @endif

@@ -49,6 +49,8 @@
 <label>${form.equals("export") ? "Source" : "Destination"} bucket <input name="bucket" required autocomplete="off" placeholder="archive"></label>
 <label>${form.equals("export") ? "Source" : "Destination"} prefix <input name="prefix" autocomplete="off" placeholder="none"></label>
 <details><summary>Options</summary><div class="fields">
+@if(form.equals("export"))<label>As of <input name="asOf" autocomplete="off" placeholder="now, or yesterday 18:00"></label>
+<label class="check"><input type="checkbox" name="keepFolderMode" value="yes"> Leave the folder's permissions as they are</label>@endif
 <label>Rate limit per second <input name="rate" autocomplete="off" placeholder="none, or 50MB"></label>
 <label>Exclude <input name="exclude" autocomplete="off" placeholder=".snapshot, *.tmp"></label>
 <label class="check"><input type="checkbox" name="overwrite" value="yes"> Overwrite newer data</label>

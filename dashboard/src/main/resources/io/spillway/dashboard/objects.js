@@ -22,21 +22,35 @@ document.getElementById('keys')?.addEventListener('change', ({ target }) => {
   showSelection();
 });
 
+// An object of an earlier moment is sent whole, whatever range was asked for.
+const beginning = async (reader, count) => {
+  let bytes = new Blob();
+  for (let part = await reader.read(); !part.done; part = await reader.read()) {
+    bytes = new Blob([bytes, part.value]);
+    if (bytes.size > count) {
+      await reader.cancel();
+      break;
+    }
+  }
+  return bytes.slice(0, count);
+};
+
 // A failed download or media element gives no reason, so the first bytes are always fetched first.
 const firstBytes = async (url, count) => {
   const response = await fetch(url, { headers: { Range: `bytes=0-${count - 1}` }, cache: 'no-store' }).catch(() => {
-    throw new Error(`This browser cannot reach the S3 endpoint ${new URL(url).origin}. Check s3.address, the firewall and the endpoint's certificate.`);
+    throw new Error(`This browser cannot reach the S3 endpoint ${new URL(url, location).origin}. Check s3.address, the firewall and the endpoint's certificate.`);
   });
   // An empty object has no range to satisfy.
   if (response.status === 416) {
     return new Blob();
   }
   if (!response.ok) {
-    const error = new DOMParser().parseFromString(await response.text(), 'text/xml');
-    throw new Error(error.querySelector('Message')?.textContent ?? `The S3 endpoint answered ${response.status}.`);
+    // The S3 endpoint answers in XML, and the dashboard with a page.
+    const error = new DOMParser().parseFromString(await response.text(), 'text/html');
+    throw new Error(error.querySelector('message, main .empty [role=alert]')?.textContent ?? `The S3 endpoint answered ${response.status}.`);
   }
   // A part of a compressed body cannot be decoded.
-  return response.blob().catch(() => new Blob(['\0']));
+  return beginning(response.body.getReader(), count).catch(() => new Blob(['\0']));
 };
 
 const content = async ({ kind, url }) => {
@@ -59,10 +73,11 @@ const content = async ({ kind, url }) => {
 };
 
 document.body.addEventListener('htmx:load', async ({ target }) => {
+  const preview = target.matches('.preview[data-kind]') ? target : target.querySelector('.preview[data-kind]');
   if (target.closest('#keys')) {
     showSelection();
-  } else if (target.matches('.preview[data-kind]')) {
-    target.replaceChildren(...await content(target.dataset)
+  } else if (preview) {
+    preview.replaceChildren(...await content(preview.dataset)
       .catch(error => [make('p', { className: 'notice bad', textContent: error.message })]));
   }
 });

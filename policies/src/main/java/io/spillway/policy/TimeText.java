@@ -61,6 +61,9 @@ public final class TimeText {
         if (written.endsWith("ago")) {
             return parseDuration(written.replaceFirst("ago$", "")).map(now.toInstant()::minus);
         }
+        if (written.equalsIgnoreCase("yesterday") || written.equalsIgnoreCase("now")) {
+            return Optional.of((written.equalsIgnoreCase("now") ? now : now.minusDays(1)).toInstant());
+        }
         if (written.startsWith("+")) {
             return parseDuration(written.substring(1)).map(now.toInstant()::plus).or(() -> parseIso(written));
         }

@@ -20,7 +20,7 @@ final class AuditedFields {
             "prefix", "key", "method", "query", "seconds", "versions", "deleted", "target", "type", "policy", "rule",
             "version", "next", "remove", "run", "backup", "recall", "dryRun", "arn", "transfer", "source",
             "destination", "folder", "folders", "keys", "rate", "sha256", "on", "object", "maxFunctions",
-            "maxModuleBytes", "maxRunMillis", "kind", "action", "bytesPerSecond", "since", "grace");
+            "maxModuleBytes", "maxRunMillis", "kind", "action", "bytesPerSecond", "since", "grace", "asOf");
     /** Holds any object key whole. */
     private static final int MAX_VALUE_LENGTH = 1024;
 

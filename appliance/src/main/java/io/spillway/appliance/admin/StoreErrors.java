@@ -62,6 +62,7 @@ class StoreErrors {
                 HttpStatus.FORBIDDEN;
             case Unavailable _,OutcomeUnknown _,Damaged _ -> HttpStatus.SERVICE_UNAVAILABLE;
             case ObjectStoreException.AclsDisabled _,ObjectStoreException.PublicAccessBlocked _ -> HttpStatus.FORBIDDEN;
+            case ObjectStoreException.OutsideHistory _ -> HttpStatus.BAD_REQUEST;
             case ObjectStoreException.CopyRequired _ -> HttpStatus.CONFLICT;
             // spotless:off
             case ObjectStoreException.FunctionRefused _, ObjectStoreException.TokenReused _,

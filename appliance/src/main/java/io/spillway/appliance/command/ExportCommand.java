@@ -4,12 +4,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.call.TransferCalls;
 import io.spillway.cli.common.ConsoleCommand;
+import io.spillway.cli.common.MomentConverter;
 import io.spillway.cluster.api.verdict.CopyClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -17,13 +20,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "export", description = {
-        "Copies the current objects of a bucket into a folder, with their times, modes and owners.",
+        "Copies the objects of a bucket into a folder, as they are or as they were, with their times, modes and owners.",
         "Tiered objects are read from their target, and stay there. Nothing in the folder is deleted, and newer"
                 + " files are kept."
                 + " Like an import, an export is planned, runs in the background, and copies only changes the"
                 + " second time."},
         footer = {
                 "%nExamples:", "  spillway bucket export archive/share /mnt/restored --wait",
+                "  spillway bucket export archive/share/plans /mnt/plans-before --as-of yesterday --wait",
                 "  spillway bucket export archive /mnt/restored --plan"})
 final class ExportCommand extends ConsoleCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "BUCKET[/PREFIX]",
@@ -33,6 +37,11 @@ final class ExportCommand extends ConsoleCommand implements Callable<Integer> {
     @Parameters(index = "1", paramLabel = "DIR",
             description = "A folder on the appliance's machine. It is created if it does not exist.")
     private String destination = "";
+
+    @Option(names = "--as-of", paramLabel = "TIME", converter = MomentConverter.class,
+            description = "Write the objects as they were at this time, from the bucket's history, "
+                    + MomentConverter.FORMATS_HELP + ".")
+    private Optional<Instant> asOf = Optional.empty();
 
     @Option(names = "--keep-folder-mode",
             description = "Leave the permissions of DIR as they are, even if they admit users whom the source's folders"
@@ -46,6 +55,7 @@ final class ExportCommand extends ConsoleCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Map<String, Object> request = transfer.toRequestFields(source);
         request.put("folder", destination);
+        asOf.ifPresent(moment -> request.put("asOf", moment.toString()));
         request.put("keepFolderMode", keepFolderMode);
         if (transfer.isLocal() && !destination.isEmpty()) {
             try {

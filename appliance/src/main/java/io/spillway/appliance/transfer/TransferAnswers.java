@@ -69,7 +69,7 @@ public final class TransferAnswers {
                 job.request().offload().map(terms -> new TransferAnswer.Selection(terms.policy(), terms.version(),
                         toObjectsAndBytes(plan, Count.DUE), toObjectsAndBytes(plan, Count.NOT_DUE),
                         toObjectsAndBytes(plan, Count.EXPIRING))).orElse(null),
-                AssessmentAnswer.of(CopyAssessment.of(job, Instant.now())));
+                AssessmentAnswer.of(CopyAssessment.of(job, Instant.now())), job.request().asOf().orElse(null));
     }
 
     public static OffloadedShareAnswer of(OffloadedShare share) {

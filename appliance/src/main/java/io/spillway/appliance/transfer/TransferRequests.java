@@ -6,6 +6,8 @@ import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,7 @@ import java.util.stream.Stream;
 
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.AllowedFoldersAnswer;
+import io.spillway.appliance.admin.Parameter;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.job.JobRefusedException;
 import io.spillway.cluster.api.name.AccountName;
@@ -82,7 +85,8 @@ public final class TransferRequests {
     }
 
     /**
-     * An export of the current objects of {@code bucket} under {@code prefix} to an absolute {@code folder}. {@code keepFolderMode}
+     * An export of the current objects of {@code bucket} under {@code prefix} to an absolute {@code folder}. With a time in {@code asOf},
+     * it writes the objects of that moment from the bucket's history. {@code keepFolderMode}
      * leaves that folder as it is, even if it admits more users than the source's folders did. {@code created} says
      * that the caller has just made it. The other fields are as for an import.
      */
@@ -90,7 +94,7 @@ public final class TransferRequests {
     public record WantedExport(@Nullable String bucket, @Nullable String prefix, @Nullable String folder,
             @Nullable Long rate, @Nullable List<String> exclude, @Nullable Boolean overwrite,
             @Nullable Boolean checksum,
-            @Nullable String grant, @Nullable Boolean keepFolderMode, @Nullable Boolean created) {}
+            @Nullable String grant, @Nullable String asOf, @Nullable Boolean keepFolderMode, @Nullable Boolean created) {}
 
     /**
      * An offload of the files in the folder {@code source} that the policy of {@code bucket} would tier. {@code every}
@@ -185,6 +189,11 @@ public final class TransferRequests {
         List<String> excludes = validateExcludes(wanted.exclude());
         long rate = validateRate(wanted.rate());
         OptionalLong granted = verifyFolderGrant(wanted.grant(), folder);
+        Optional<Instant> moment = Parameter.parseInstant(wanted.asOf()).map(time -> time.truncatedTo(ChronoUnit.MILLIS));
+        if (moment.isPresent()) {
+            directory.levels().require(FormatLevel.V27, "--as-of");
+            var _ = transfers.reads().asOf(bucket, moment.get()).requireCovered();
+        }
         Set<Option> options = options(wanted.overwrite(), wanted.checksum());
         if (isSet(wanted.keepFolderMode())) {
             directory.levels().require(FormatLevel.V27, "--keep-folder-mode");
@@ -196,7 +205,7 @@ public final class TransferRequests {
         }
         return jobs.plan(
                 new TransferRequest(new Route.ToFolder(transfers.destinations().admit(folder, granted)), account,
-                        bucket, prefix, excludes, options),
+                        bucket, prefix, excludes, options).withMoment(moment),
                 Map.of(), rate);
     }
 
@@ -245,7 +254,7 @@ public final class TransferRequests {
         return jobs.plan(
                 new TransferRequest(route, account, bucket, validatePrefix(wanted.prefix()),
                         validateExcludes(wanted.exclude()), Set.of(), Optional.empty(),
-                        Optional.of(path), Set.of()),
+                        Optional.of(path), Set.of(), Optional.empty()),
                 Map.of(), validateRate(wanted.rate()));
     }
 

@@ -1,5 +1,6 @@
 package io.spillway.admin;
 
+import java.time.Instant;
 import java.util.List;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
@@ -16,14 +17,14 @@ import org.jspecify.annotations.Nullable;
  * {@code cancelled}; its {@code phase} is {@code plan}, {@code copy} or {@code compare}. {@code rate} is its limit in
  * bytes a second, or 0. {@code problem} says why it failed or what it waits for. {@code report} is null until the
  * comparison begins. The {@code assessment} says whether the copy is complete. From an S3 source, each version
- * and delete marker counts as an object.
+ * and delete marker counts as an object. An export of an earlier moment has {@code asOf}.
  */
 @Serdeable
 @JsonInclude(JsonInclude.Include.ALWAYS)
 public record TransferAnswer(String transfer, String kind, String source, @Nullable String endpoint, String destination,
         String account, WorkState state, Phase phase, String created, @Nullable String ended, long rate,
         @Nullable String problem, Plan plan, Progress progress, @Nullable Report report, List<FindingCount> findings,
-        long problems, @Nullable Selection selection, @Nullable AssessmentAnswer assessment) {
+        long problems, @Nullable Selection selection, @Nullable AssessmentAnswer assessment, @Nullable Instant asOf) {
     @Serdeable
     public enum Phase {
         @JsonProperty("plan")

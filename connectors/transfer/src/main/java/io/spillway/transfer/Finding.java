@@ -68,7 +68,9 @@ public record Finding(Kind kind, String name, String detail) {
                         + " dashboard or over S3, and then delete its line from the folder's note"),
         NOTE_UNREAD(true,
                 "notes that could not be read, so their files may still be missing: repair each note, or delete it"
-                        + " once you have checked that its files are back");
+                        + " once you have checked that its files are back"),
+        /** From format level 27. */
+        GONE(true, "versions of that moment that no longer exist: not copied");
 
         private final boolean problem;
         private final String outcome;

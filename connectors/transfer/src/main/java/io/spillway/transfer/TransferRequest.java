@@ -2,6 +2,7 @@ package io.spillway.transfer;
 
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -19,14 +20,15 @@ import io.spillway.line.meter.Wait;
  * @param excludes patterns of names to leave out, see {@link Excludes}
  * @param offload present if an import of a folder copies only the files that are due
  * @param putBackPath present if an export replaces nothing: the file or folder to put back, or the empty text for all
+ * @param asOf present if an export writes the objects of an earlier moment; from format level 27
  * @param acceptedLosses the names of the losses that an operator has accepted
  */
 public record TransferRequest(Route route, AccountName account, ContainerName bucket, String prefix,
         List<String> excludes, Set<Option> options, Optional<Offload> offload, Optional<String> putBackPath,
-        Set<String> acceptedLosses) {
+        Set<String> acceptedLosses, Optional<Instant> asOf) {
     public TransferRequest(Route route, AccountName account, ContainerName bucket, String prefix, List<String> excludes,
             Set<Option> options) {
-        this(route, account, bucket, prefix, excludes, options, Optional.empty(), Optional.empty(), Set.of());
+        this(route, account, bucket, prefix, excludes, options, Optional.empty(), Optional.empty(), Set.of(), Optional.empty());
     }
 
     public TransferRequest {
@@ -79,12 +81,16 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
     }
 
     public TransferRequest with(Offload terms) {
-        return new TransferRequest(route, account, bucket, prefix, excludes, options, Optional.of(terms), putBackPath,
-                acceptedLosses);
+        return new TransferRequest(route, account, bucket, prefix, excludes, options, Optional.of(terms), putBackPath, acceptedLosses, asOf);
     }
 
     public TransferRequest withAcceptedLosses(Set<String> losses) {
-        return new TransferRequest(route, account, bucket, prefix, excludes, options, offload, putBackPath, losses);
+        return new TransferRequest(route, account, bucket, prefix, excludes, options, offload, putBackPath, losses, asOf);
+    }
+
+    public TransferRequest withMoment(Optional<Instant> moment) {
+        return new TransferRequest(route, account, bucket, prefix, excludes, options, offload, putBackPath,
+                acceptedLosses, moment);
     }
 
     /** Returns whether the other request repeats this one. A repetition finds the folder that this one created. */
@@ -92,7 +98,7 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
         Set<Option> asked = new HashSet<>(options);
         asked.remove(Option.NEW_FOLDER);
         return new TransferRequest(route, account, bucket, prefix, excludes, asked, offload, putBackPath,
-                other.acceptedLosses).equals(other);
+                other.acceptedLosses, asOf).equals(other);
     }
 
     /** Returns the kind of job: import, export or offload. */

@@ -1,7 +1,6 @@
 package io.spillway.dashboard.objects;
 
 import java.net.URI;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -29,6 +28,7 @@ import io.spillway.admin.ShareLinkAnswer;
 import io.spillway.admin.call.S3Calls;
 import io.spillway.dashboard.PageAccess;
 import io.spillway.dashboard.PageAccess.ForTenants;
+import io.spillway.dashboard.Preview;
 import io.spillway.dashboard.Visit;
 
 import static io.spillway.admin.AdminClient.encode;
@@ -61,27 +61,16 @@ public class ContentPages {
         return Visit.renderHtml(out -> JtecontentGenerated.render(out, null, "download", url));
     }
 
-    /** The extension selects a passive element. Everything else, HTML included, is shown as text. */
     @Post("/preview")
     @ForTenants
     HttpResponse<String> preview(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
         ObjectLink object = ObjectLink.of(request, bucket);
-        String extension = object.key().substring(object.key().lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
-        String kind = switch (extension) {
-            case "png", "jpg", "jpeg", "gif", "webp", "avif", "bmp", "svg" -> "img";
-            case "mp4", "m4v", "webm", "mov" -> "video";
-            case "mp3", "m4a", "wav", "ogg", "flac" -> "audio";
-            case "pdf" -> "pdf";
-            default -> "text";
-        };
-        String query = switch (extension) {
-            case "pdf" -> "response-content-disposition=inline&response-content-type=application/pdf";
-            case "svg" -> S3Answer.attachment(object.name()) + "&response-content-type=" + encode("image/svg+xml");
-            default -> S3Answer.attachment(object.name());
-        };
+        Preview preview = Preview.of(object.key());
+        String query = (preview.isInline() ? "response-content-disposition=inline" : S3Answer.attachment(object.name()))
+                + preview.contentType().map(type -> "&response-content-type=" + encode(type)).orElse("");
         String url = presign(request, "GET", object, query + CROSS_ORIGIN, PREVIEW_SECONDS).url();
-        return Visit.renderHtml(out -> JtecontentGenerated.render(out, null, kind, url));
+        return Visit.renderHtml(out -> JtecontentGenerated.render(out, null, preview.kind(), url));
     }
 
     @Post("/share")

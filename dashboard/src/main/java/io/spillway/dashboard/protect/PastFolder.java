@@ -34,6 +34,15 @@ public record PastFolder(String home, Instant asOf, String prefix) {
         return home + "/objects?asOf=" + asOf + "&prefix=" + AdminClient.encode(folder);
     }
 
+    /** Returns the URL of a key's {@code content} or {@code preview}. */
+    public String urlOf(String page, String key) {
+        return home + "/" + page + "?asOf=" + asOf + "&key=" + AdminClient.encode(key);
+    }
+
+    public String exportUrl() {
+        return home + "/exports?asOf=" + asOf + "&prefix=" + AdminClient.encode(prefix);
+    }
+
     /** Returns the URL that plans a rollback of one key, or of a prefix. */
     public String rollbackUrl(String keys, boolean exact) {
         return home + "/rollbacks?to=" + asOf

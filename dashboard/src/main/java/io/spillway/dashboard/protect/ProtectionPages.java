@@ -1,12 +1,15 @@
 package io.spillway.dashboard.protect;
 
+import java.io.InputStream;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 import gg.jte.generated.precompiled.protect.JtebucketGenerated;
 import gg.jte.generated.precompiled.protect.JtepastGenerated;
+import gg.jte.generated.precompiled.protect.JtepreviewGenerated;
 import gg.jte.generated.precompiled.protect.JteprotectionGenerated;
 import gg.jte.generated.precompiled.protect.JterollbackGenerated;
 import gg.jte.generated.precompiled.protect.JteunreachedGenerated;
@@ -32,9 +35,12 @@ import io.spillway.admin.RollbackAnswer;
 import io.spillway.admin.StatusAnswer;
 import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.ProtectionCalls;
+import io.spillway.admin.call.S3Calls;
+import io.spillway.admin.call.TransferCalls;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.dashboard.PageAccess;
+import io.spillway.dashboard.Preview;
 import io.spillway.dashboard.Visit;
 import io.spillway.policy.TimeText;
 
@@ -91,6 +97,38 @@ public class ProtectionPages {
             return Visit.renderHtml(out -> JteunreachedGenerated.render(out, null, visit, name, folder,
                     String.valueOf(e.getMessage())));
         }
+    }
+
+    /** Sends an object as it was. The browser saves it, unless a preview shows it in a passive element. */
+    @Get(value = "/{bucket}/content", headRoute = false)
+    HttpResponse<InputStream> content(HttpRequest<?> request, @PathVariable String bucket)
+            throws UnreachableException, RefusedException {
+        String key = queryParameter(request, "key");
+        InputStream content = visitInBucketNamespace(request, bucket)
+                .open(S3Calls.pastObject(bucket, key, parseTime(queryParameter(request, "asOf"))));
+        Optional<Preview> preview = Optional.of(Preview.of(key)).filter(_ -> request.getParameters().contains("preview"));
+        return HttpResponse.ok(content)
+                .contentType(preview.flatMap(Preview::contentType).orElse(MediaType.APPLICATION_OCTET_STREAM))
+                .header("Content-Disposition", (preview.filter(Preview::isInline).isPresent() ? "inline" : "attachment")
+                        + "; filename*=UTF-8''" + AdminClient.encode(PastFolder.name(key)));
+    }
+
+    @Get("/{bucket}/preview")
+    HttpResponse<String> preview(HttpRequest<?> request, @PathVariable String bucket) throws RefusedException {
+        var folder = new PastFolder(link(visitInBucketNamespace(request, bucket), bucket),
+                parseTime(queryParameter(request, "asOf")), "");
+        String key = queryParameter(request, "key");
+        return Visit.renderHtml(out -> JtepreviewGenerated.render(out, null, folder, key));
+    }
+
+    @Post("/{bucket}/exports")
+    HttpResponse<String> planExport(HttpRequest<?> request, @PathVariable String bucket, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        return Visit.redirectTo("/transfers/" + visitInBucketNamespace(request, bucket)
+                .call(TransferCalls.planExport(Map.of("bucket", NamespaceName.local(bucket), "prefix",
+                        queryParameter(request, "prefix"), "asOf", parseTime(queryParameter(request, "asOf")).toString(),
+                        "folder", form.getOrDefault("folder", "").strip())))
+                .transfer());
     }
 
     /** The key and the prefix come in the query, since a form would change their line breaks. */

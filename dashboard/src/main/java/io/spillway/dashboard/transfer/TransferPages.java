@@ -97,7 +97,7 @@ public class TransferPages {
             throws UnreachableException, RefusedException {
         return redirectToTransfer(
                 PageAccess.currentVisit(request).call(TransferCalls.planExport(requestFields(form, "bucket",
-                        "prefix", "folder"))));
+                        "prefix", "folder", "asOf"))));
     }
 
     @Post("/{id}/resume")
@@ -138,7 +138,7 @@ public class TransferPages {
     private static Map<String, Object> requestFields(Map<String, String> form, String... names)
             throws RefusedException {
         Map<String, Object> wanted = new HashMap<>(Visit.nonBlankFields(form, names));
-        Visit.nonBlankFields(form, "overwrite", "checksum", "allFolders", "opaqueEtags", "retainFromMtime").keySet()
+        Visit.nonBlankFields(form, "overwrite", "checksum", "allFolders", "opaqueEtags", "retainFromMtime", "keepFolderMode").keySet()
                 .forEach(option -> wanted.put(option, true));
         Visit.nonBlankFields(form, "exclude").forEach((name, patterns) -> wanted.put(name,
                 Stream.of(patterns.split(",", -1)).map(String::strip).filter(pattern -> !pattern.isEmpty()).toList()));

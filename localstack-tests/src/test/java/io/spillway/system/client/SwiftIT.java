@@ -3,19 +3,26 @@ package io.spillway.system.client;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spillway.system.transfer.Operator;
 import io.spillway.cluster.api.FreePorts;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.function.CommandLine;
 import io.spillway.system.identity.IdentityScripts;
 import io.spillway.system.python.PythonTool;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.s3.S3Client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,6 +49,35 @@ class SwiftIT {
             assertThat(exported.toFile().list()).containsExactlyInAnyOrder("slo", "dlo", "whole", "replaced");
             assertThat(exported.resolve("slo")).hasSameBinaryContentAs(exported.resolve("whole"));
             assertThat(exported.resolve("dlo")).hasSameBinaryContentAs(exported.resolve("whole"));
+
+            Path earlier = exportAfterDeletingSegments(node);
+            assertThat(earlier.resolve("slo")).hasSameBinaryContentAs(exported.resolve("whole"));
+            assertThat(earlier.resolve("dlo")).hasSameBinaryContentAs(exported.resolve("whole"));
+        }
+    }
+
+    /** Returns a folder with the large objects as they were before their segments were deleted. */
+    private Path exportAfterDeletingSegments(ApplianceProcess node) throws Exception {
+        CommandLine cli = CommandLine.of(data());
+        cli.done("policy apply --yes", Files.writeString(folder.resolve("history.yaml"), """
+                apiVersion: spillway/v1
+                policy: history
+                applies: { account: default, containers: ["exported*"] }
+                protect: { history: 7d }
+                """));
+        try (S3Client s3 = Operator.s3(node.s3(), ApplianceCredentials.of(data()))) {
+            String segments = s3.listBuckets().buckets().stream().map(bucket -> bucket.name())
+                    .filter(name -> name.matches("exported.+")).findAny().orElseThrow();
+            for (String bucket : List.of("exported", segments)) {
+                Poll.awaitThat("the history", Duration.ofMinutes(1), () -> CommandProcess
+                        .within("bucket", "protection", bucket, "--data", data()).toString().contains("reaches back"));
+            }
+            Instant moment = Instant.now();
+            s3.listObjectsV2(request -> request.bucket(segments)).contents()
+                    .forEach(segment -> s3.deleteObject(request -> request.bucket(segments).key(segment.key())));
+            Path earlier = folder.resolve("earlier");
+            cli.done("bucket export exported --wait --exclude broken --as-of", moment, earlier);
+            return earlier;
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.spillway.system.transfer.Operator;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.Bucket;
@@ -19,6 +20,7 @@ import io.spillway.system.function.CommandLine;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.s3.S3Client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -31,7 +33,7 @@ class ProtectionPagesIT {
     void aWaveIsFoundAndRolledBack(@TempDir Path folder) throws Exception {
         Path data = folder.resolve("data");
         try (Console console = Console.open();
-                var node = ApplianceProcess.start(ApplianceProcess.Launch.on(data).with("buckets=photos,other"));
+                var node = ApplianceProcess.start(ApplianceProcess.Launch.on(data).with("buckets=photos,other", "export.folders=" + folder.resolve("out")));
                 Bucket bucket = new Bucket(node.s3(), ApplianceCredentials.of(data), "photos")) {
             var ui = new BrowserPages(console);
             CommandLine cli = CommandLine.of(data);
@@ -59,6 +61,26 @@ class ProtectionPagesIT {
             ui.shows("15 overwrites and 7 deletes by access key");
             ui.follow("Browse the bucket before the wave");
             String past = path(console);
+            ui.button("Preview " + ODD).click();
+            assertThat(console.page().locator(".preview pre").textContent()).isEqualTo("\1");
+            console.screenshot("protection-past-preview");
+            assertThat(ui.download(console.page().getByLabel("Download last"))).isEqualTo("\1");
+            ui.button("Export…").click();
+            console.page().fill("[name=folder]", folder.resolve("out/before").toString());
+            console.screenshot("protection-past-export");
+            ui.submit("Plan export");
+            ui.submit("Start");
+            ui.shows("The copy matches the source");
+            assertThat(keys).allSatisfy(
+                    key -> assertThat(folder.resolve("out/before/" + key)).hasBinaryContent(new byte[]{1}));
+            try (S3Client s3 = Operator.s3(node.s3(), ApplianceCredentials.of(data))) {
+                s3.putBucketPolicy(request -> request.bucket("photos").policy("""
+                        {"Statement": [{"Effect": "Deny", "Principal": "*", "Action": "s3:GetObjectVersion",
+                          "Resource": "arn:aws:s3:::photos/last"}]}"""));
+            }
+            console.go(past);
+            ui.button("Preview last").click();
+            ui.shows("allow s3:GetObjectVersion");
             ui.submit("Restore " + ODD);
             ui.shows(ODD);
             ui.shows("Roll back 1 key");

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.Bucket;
+import software.amazon.awssdk.services.s3.model.ServerSideEncryptionRule;
 import software.amazon.awssdk.services.s3.model.LifecycleRule;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
@@ -223,6 +225,40 @@ class FolderImportIT {
         AttributeTree.python(out, "os.removexattr('z', 'user.empty')");
         operator.ask("export", "whole", out, "--wait");
         AttributeTree.assertSame(share, out);
+    }
+
+    @Test
+    void aFolderIsExportedAsItWasBesideTheOriginal() throws Exception {
+        AttributeTree.create(share);
+        s3.createBucket(request -> request.bucket("earlier"));
+        s3.putBucketEncryption(request -> request.bucket("earlier")
+                .serverSideEncryptionConfiguration(all -> all.rules(ServerSideEncryptionRule.builder()
+                        .applyServerSideEncryptionByDefault(keys -> keys.sseAlgorithm("AES256")).build())));
+        assertThat(operator.refusal("export", "earlier", out, "--as-of", "now")).contains("neither a history");
+        operator.ask("policy", "apply", "--yes", Files.writeString(home.resolve("earlier.yaml"), """
+                apiVersion: spillway/v1
+                policy: earlier
+                applies: { account: default, containers: [earlier] }
+                protect: { history: 7d }
+                """));
+        Poll.awaitThat("the history", Duration.ofMinutes(1),
+                () -> operator.exits(4, "bucket", "protection", "earlier").toString().contains("\"since\":\""));
+        operator.ask("import", share, "earlier/share", "--all-folders", "--wait");
+        Instant moment = Instant.now();
+        assertThat(operator.refusal("export", "earlier", out, "--as-of", "yesterday")).contains("begins at 2");
+        assertThat(operator.refusal("export", "earlier", out, "--as-of", "+1h")).contains("in the future");
+        s3.deleteObject(request -> request.bucket("earlier").key("share/team/plain/note"));
+        s3.putObject(request -> request.bucket("earlier").key("share/salaries"), RequestBody.fromString("ransom"));
+        s3.putObject(request -> request.bucket("earlier").key("share/later"), RequestBody.fromString("new"));
+        s3.copyObject(request -> request.sourceBucket("earlier").sourceKey("share/tool").destinationBucket("earlier")
+                .destinationKey("share/tool").metadataDirective("REPLACE"));
+        var today = s3.listObjectsV2(request -> request.bucket("earlier")).contents();
+
+        operator.ask("export", "earlier/share", out, "--as-of", moment, "--checksum", "--wait");
+
+        AttributeTree.assertSame(share, out);
+        assertThat(out.resolve("later")).doesNotExist();
+        assertThat(s3.listObjectsV2(request -> request.bucket("earlier")).contents()).isEqualTo(today);
     }
 
     @Test

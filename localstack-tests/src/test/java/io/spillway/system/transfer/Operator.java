@@ -26,7 +26,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The command line of the appliance on a data directory. */
-record Operator(Path data) {
+public record Operator(Path data) {
     static final Instant OLD = Instant.parse("2015-03-04T05:06:07.123456789Z");
     static final Duration SOON = Duration.ofMinutes(3);
 
@@ -90,7 +90,7 @@ record Operator(Path data) {
         return job.requiredAt(pointer + "/objects").asLong();
     }
 
-    static S3Client s3(URI endpoint, AwsCredentialsProvider credentials) {
+    public static S3Client s3(URI endpoint, AwsCredentialsProvider credentials) {
         return S3Client.builder().endpointOverride(endpoint).credentialsProvider(credentials).region(Region.US_EAST_1)
                 .forcePathStyle(true).build();
     }

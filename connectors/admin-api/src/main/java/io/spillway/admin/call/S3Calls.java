@@ -1,6 +1,7 @@
 package io.spillway.admin.call;
 
 import java.io.InputStream;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
@@ -58,5 +59,10 @@ public final class S3Calls {
     public static Call<InputStream> archive(String bucket, String prefix, List<String> keys, List<String> folders) {
         return Call.post(InputStream.class, "/v1/s3/endpoint/archives")
                 .with(Map.of("bucket", bucket, "prefix", prefix, "keys", keys, "folders", folders));
+    }
+
+    public static Call<InputStream> pastObject(String bucket, String key, Instant asOf) {
+        return Call.post(InputStream.class, "/v1/s3/endpoint/past-objects")
+                .with(Map.of("bucket", bucket, "key", key, "asOf", asOf.toString()));
     }
 }

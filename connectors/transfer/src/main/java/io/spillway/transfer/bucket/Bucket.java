@@ -14,6 +14,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.BatchReads;
+import io.spillway.cluster.api.object.BucketAsOf;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.FileTimes;
 import io.spillway.cluster.api.object.ObjectContent;
@@ -49,6 +50,8 @@ public final class Bucket {
     private final ContainerName name;
     private final Tiering.Losses losses;
     private final ReadBack readBack;
+    /** For an export of an earlier moment, it supplies what the methods below call current objects. */
+    private final Optional<BucketAsOf> past;
 
     public Bucket(ObjectStore store, BatchReads reads, TransferRequest request, Tiering.Losses losses,
             ReadBack readBack) {
@@ -58,6 +61,11 @@ public final class Bucket {
         this.store = store;
         this.request = request;
         this.name = request.bucket();
+        past = request.asOf().map(moment -> reads.asOf(name, moment));
+    }
+
+    public Optional<BucketAsOf> past() {
+        return past;
     }
 
     public ReadBack readBack() {
@@ -87,13 +95,16 @@ public final class Bucket {
 
     /** Whether any current object lies below this name. */
     public boolean hasFolder(String relative) throws ObjectStoreException {
-        return key(relative + "/").isPresent() && !store
-                .list(CONTEXT, name, new ListRequest(request.prefix() + relative + "/", "", "", 1)).objects().isEmpty();
+        return key(relative + "/").isPresent() && first(request.prefix() + relative + "/", "").isPresent();
     }
 
     /** Returns the first object below a folder, given by its full key, apart from the folder's own. */
     public Optional<ObjectStat> firstBelow(String folder) throws ObjectStoreException {
-        return store.list(CONTEXT, name, new ListRequest(folder, "", folder, 1)).objects().stream().findFirst();
+        return first(folder, folder);
+    }
+
+    private Optional<ObjectStat> first(String prefix, String after) throws ObjectStoreException {
+        return list(prefix, after, 1).objects().stream().findFirst();
     }
 
     /** The key of a name; empty if it would be too long. */
@@ -107,7 +118,7 @@ public final class Bucket {
 
     /** The current object. A bucket that is still to be created has none. */
     public Optional<ObjectStat> current(ObjectKey key) throws ObjectStoreException {
-        return find(ObjectRef.current(name, key));
+        return past.isPresent() ? past.get().find(key) : find(ObjectRef.current(name, key));
     }
 
     public Optional<ObjectStat> find(ObjectRef ref) throws ObjectStoreException {
@@ -146,7 +157,7 @@ public final class Bucket {
 
     /** Opens the content that clients uploaded, which for a Swift large object is that of its segments. */
     public ObjectContent open(ObjectKey key) throws ObjectStoreException {
-        return store.get(new RequestContext(ObjectFilters.EXPORT, "export", Instant.MAX), ObjectRef.current(name, key));
+        return past.isPresent() ? past.get().open(key) : store.get(new RequestContext(ObjectFilters.EXPORT, "export", Instant.MAX), ObjectRef.current(name, key));
     }
 
     /** The newest versions and delete markers of one key, about {@code limit} at most, oldest first. */
@@ -170,8 +181,16 @@ public final class Bucket {
     }
 
     /** A page of the current objects under the prefix, behind a key. */
-    public Listing list(String afterKey) throws ObjectStoreException {
-        return store.list(CONTEXT, name, new ListRequest(request.prefix(), "", afterKey, ListRequest.MAX_LIMIT));
+    public BucketAsOf.Page list(String afterKey) throws ObjectStoreException {
+        return list(request.prefix(), afterKey, ListRequest.MAX_LIMIT);
+    }
+
+    private BucketAsOf.Page list(String prefix, String after, int limit) throws ObjectStoreException {
+        if (past.isPresent()) {
+            return past.get().list(prefix, after, limit);
+        }
+        Listing page = store.list(CONTEXT, name, new ListRequest(prefix, "", after, limit));
+        return new BucketAsOf.Page(page.objects(), List.of(), page.next());
     }
 
     /** Counts the current objects under the prefix that the source lacks. */
@@ -187,7 +206,7 @@ public final class Bucket {
         long bytes = -compared.get(Count.SHARED).bytes();
         Optional<String> after = Optional.of("");
         while (after.isPresent()) {
-            Listing page = list(after.get());
+            BucketAsOf.Page page = list(after.get());
             for (ObjectStat object : page.objects()) {
                 String key = object.ref().key().value();
                 open.removeIf(earlier -> !key.startsWith(earlier));

@@ -196,7 +196,7 @@ final class ExportItem implements Item {
     }
 
     private void reportUnreadable(ObjectStoreException failure, Tally tally) throws ObjectStoreException {
-        if (failure instanceof ObjectStoreException.Unavailable) {
+        if (failure instanceof ObjectStoreException.Unavailable && !export.bucket.isLost(listed)) {
             throw failure;
         }
         tally.report(Kind.UNREADABLE, name,
@@ -270,12 +270,17 @@ final class ExportItem implements Item {
                 write(tally);
             }
         } catch (ObjectStoreException.NoSuchKey _) {
-            tally.report(Kind.VANISHED, name, "");
+            tally.report(export.request.asOf().isPresent() ? Kind.GONE : Kind.VANISHED, name, "");
         } catch (ObjectStoreException.InvalidPart e) {
             reportUnreadable(e, tally);
         } catch (ObjectStoreException.Archived _) {
             reportArchived(tally);
         } catch (ObjectStoreException.Damaged | ObjectStoreException.Shredded | ObjectStoreException.KeyRefused e) {
+            tally.report(Kind.UNREADABLE, name, String.valueOf(e.getMessage()));
+        } catch (ObjectStoreException.Unavailable e) {
+            if (!export.bucket.isLost(object.get())) {
+                throw e;
+            }
             tally.report(Kind.UNREADABLE, name, String.valueOf(e.getMessage()));
         } catch (IOException e) {
             if (export.freeBytes() < object.get().size() + NEARLY_FULL) {

@@ -1,12 +1,13 @@
 package io.spillway.transfer.export;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.cluster.api.object.ObjectReader.Listing;
+import io.spillway.cluster.api.object.BucketAsOf;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.transfer.TransferRequest;
@@ -35,14 +36,16 @@ final class ExportListing {
         return next.isPresent();
     }
 
-    List<ObjectStat> nextPage() throws ObjectStoreException {
-        List<ObjectStat> page = new ArrayList<>();
+    /** Returns the next keys in order. The object is empty if it was there at the export's moment, and is gone. */
+    SequencedMap<ObjectKey, Optional<ObjectStat>> nextPage() throws ObjectStoreException {
+        SequencedMap<ObjectKey, Optional<ObjectStat>> page = new TreeMap<>();
         for (ObjectKey key : exactNames.stream().flatMap(name -> bucket.key(name).stream()).toList()) {
-            bucket.current(key).ifPresent(page::add);
+            bucket.current(key).ifPresent(object -> page.put(key, Optional.of(object)));
         }
         exactNames = List.of();
-        Listing listing = bucket.list(next.orElseThrow());
-        listing.objects().stream().filter(object -> object.ref().key().value().startsWith(folder)).forEach(page::add);
+        BucketAsOf.Page listing = bucket.list(next.orElseThrow());
+        listing.objects().stream().filter(object -> object.ref().key().value().startsWith(folder)).forEach(object -> page.put(object.ref().key(), Optional.of(object)));
+        listing.gone().forEach(key -> page.put(key, Optional.empty()));
         next = listing.next().filter(key -> key.startsWith(folder));
         return page;
     }

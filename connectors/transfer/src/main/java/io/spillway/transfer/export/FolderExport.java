@@ -16,6 +16,7 @@ import java.util.concurrent.Semaphore;
 
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.BucketAsOf;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Hardware;
@@ -43,7 +44,10 @@ import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.folder.TopFolder;
 
-/** Copies the current objects of a bucket into a folder, with their times, modes and owners. Deletes nothing there. */
+/**
+ * Copies the objects of a bucket, as they are or as they were, into a folder, with their times, modes and owners.
+ * Deletes nothing there.
+ */
 public final class FolderExport implements Transfer {
     private static final int BATCH_FILES = 256;
 
@@ -87,11 +91,26 @@ public final class FolderExport implements Transfer {
             return List.of(new Notice("Only missing files are put back; nothing is replaced. Those in the quarantine"
                     + " need neither a download nor free space.", false));
         }
-        return empty
-                ? List.of(new Notice(
-                        request.source() + " has no objects. Check the name; a prefix names a folder, not an object.",
-                        true))
-                : List.of();
+        List<Notice> notices = new ArrayList<>();
+        if (bucket.past().isPresent()) {
+            notices.addAll(describeMoment(bucket.past().get()));
+        }
+        if (empty) {
+            notices.add(new Notice(request.source() + request.asOf().map(moment -> " had no objects at " + moment)
+                    .orElse(" has no objects") + ". Check the name; a prefix names a folder, not an object.", true));
+        }
+        return notices;
+    }
+
+    private static List<Notice> describeMoment(BucketAsOf past) throws ObjectStoreException {
+        BucketAsOf.Coverage coverage = past.requireCovered();
+        Notice source = new Notice("The objects are those of " + past.moment() + (coverage.logged()
+                ? ", from the bucket's history."
+                : ", from the bucket's versions, which do not show delete markers that were removed since."), false);
+        return coverage.ambiguous()
+                ? List.of(source, new Notice("The clock was wrong around this moment, so the times of the changes near"
+                        + " it are estimates. The export has a state that existed, but maybe at another time.", true))
+                : List.of(source);
     }
 
     /** The free space of the destination. */
@@ -185,19 +204,23 @@ public final class FolderExport implements Transfer {
                 while (page.isEmpty() && listing.hasNext()) {
                     // An unmounted share must not be replaced by files in its mount point.
                     Path _ = allowed.open(folder);
-                    for (ObjectStat object : listing.nextPage()) {
-                        String name = object.ref().key().value().substring(request.prefix().length());
+                    listing.nextPage().forEach((key, object) -> {
+                        String name = key.value().substring(request.prefix().length());
                         if (!excludes.matches(name)) {
-                            page.add(ExportedFile.invalidPathReason(name, object.size())
-                                    .<Item>map(why -> new Skipped(name, Kind.BAD_NAME, why))
-                                    .orElseGet(() -> new ExportItem(FolderExport.this, name, object, destination)));
+                            page.add(object.map(found -> itemOf(name, found, destination))
+                                    .orElseGet(() -> new Skipped(name, Kind.GONE, "")));
                         }
-                    }
+                    });
                 }
                 return Optional.ofNullable(page.poll());
             }
         };
         return ItemBatch.group(objects, BATCH_FILES, throttle, members -> new Batch(members, destination));
+    }
+
+    private Item itemOf(String name, ObjectStat object, Destination destination) {
+        return ExportedFile.invalidPathReason(name, object.size()).<Item>map(why -> new Skipped(name, Kind.BAD_NAME, why))
+                .orElseGet(() -> new ExportItem(this, name, object, destination));
     }
 
     Optional<ObjectStat> find(String relative) throws ObjectStoreException {
@@ -259,8 +282,8 @@ public final class FolderExport implements Transfer {
             } catch (IOException _) {
                 // A file may be renamed but not durable, so each is rewritten individually.
                 wanted.keySet().forEach(object -> object.inDoubt = true);
-            } catch (ObjectStoreException.Damaged _) {
-                // The individual reads will identify the object with the damaged row.
+            } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable _) {
+                // The individual reads will identify the object that is damaged or lost, or wait for its target.
             }
             lookUp();
         }

@@ -81,6 +81,7 @@ final class JobText {
         request.options().stream().sorted().forEach(option -> lines.add(line("option", option)));
         request.acceptedLosses().stream().sorted().forEach(loss -> lines.add(line("accept", loss)));
         request.putBackPath().ifPresent(path -> lines.add(line("put-back", path)));
+        request.asOf().ifPresent(moment -> lines.add(line("as-of", moment)));
         request.offload().ifPresent(terms -> {
             lines.add(line("offload", terms.policy(), terms.version(), terms.every().map(Duration::toString).orElse(""),
                     terms.scheduled()));
@@ -115,7 +116,8 @@ final class JobText {
                         all(lines, "mount").map(mount -> mount.text(1)).toList(), it.optional(3).map(Duration::parse),
                         Boolean.parseBoolean(it.text(4)))),
                 all(lines, "put-back").findFirst().map(it -> it.text(1)),
-                all(lines, "accept").map(it -> it.text(1)).collect(Collectors.toSet()));
+                all(lines, "accept").map(it -> it.text(1)).collect(Collectors.toSet()),
+                all(lines, "as-of").findFirst().map(it -> Instant.parse(it.text(1))));
         Map<Phase, Tally> tallies = new EnumMap<>(Phase.class);
         Stream.concat(all(lines, "count"), all(lines, "read-back"))
                 .forEach(it -> tally(tallies, it).add(Count.valueOf(it.text(2)), it.amount(3)));

@@ -1,6 +1,7 @@
 package io.spillway.cluster.store;
 
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -22,6 +23,7 @@ import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.BatchReads;
+import io.spillway.cluster.api.object.BucketAsOf;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
 import io.spillway.cluster.api.object.ObjectFilters;
@@ -34,7 +36,7 @@ import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.encryption.ObjectEncryption;
 
 /** Looks up and reads many objects with a few queries. Whatever is unusual is left to the single read. */
-record ClusterBatchReads(LocalNode node, AccessCheck access, ObjectEncryption encryption) implements BatchReads {
+record ClusterBatchReads(ClusterReads store, LocalNode node, AccessCheck access, ObjectEncryption encryption) implements BatchReads {
     /** Keeps an answer of inline bodies to a MiB. */
     private static final int ROWS_PER_QUERY = 64;
     private static final String LAST_CHARACTER = Character.toString(Character.MAX_CODE_POINT);
@@ -68,6 +70,11 @@ record ClusterBatchReads(LocalNode node, AccessCheck access, ObjectEncryption en
             next = passed;
         }
         return found;
+    }
+
+    @Override
+    public BucketAsOf asOf(ContainerName bucket, Instant moment) {
+        return new ClusterBucketAsOf(store, bucket, moment);
     }
 
     /** A text before the key. Only keys that start with this text lie between the two. */

@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 /** The reads of one node's store. Each asks the directory where the bytes are. */
 abstract class ClusterReads extends ClusterContainers implements ObjectReader, ArchivedObjects {
     /** A read retries this often if the key is overwritten between its two metadata lookups. */
-    private static final int MAX_ATTEMPTS = 10;
+    static final int MAX_ATTEMPTS = 10;
     private static final Logger LOG = LoggerFactory.getLogger(ClusterReads.class);
 
     private final ReadTracker readNotes;
@@ -76,17 +76,36 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
 
     @Override
     public ObjectContent get(RequestContext context, ObjectRef ref) throws ObjectStoreException {
-        OpenedObject opened = open(context, ref);
+        return decryptAndFilter(context, open(context, ref), filters);
+    }
+
+    private ObjectContent decryptAndFilter(RequestContext context, OpenedObject opened, ObjectFilters applied)
+            throws ObjectStoreException {
         ObjectContent content = encryption.decrypt(opened.content(), context.encryption().key(),
                 () -> node.conscience().reportSuspect(new Conscience.SuspectMetachunk(opened.container().ref(),
                         opened.content().stat().version().value(), Conscience.SuspectMetachunk.TAMPERED)));
-        Optional<ObjectFilters.ReadFilter> filter = filters.onRead(context, opened.container().account(),
+        Optional<ObjectFilters.ReadFilter> filter = applied.onRead(context, opened.container().account(),
                 content.stat());
         return filter.isPresent() ? filter.get().apply(content) : content;
     }
 
+    /**
+     * Opens a version that the caller has resolved. Returns empty if it has gone since.
+     *
+     * @param segments reads the segments, if the version is a manifest
+     */
+    Optional<ObjectContent> openVersion(RequestContext context, ContainerEntry container, ObjectStat version,
+            ObjectReader segments) throws ObjectStoreException {
+        Optional<StoredContent> stored = StoredContent.open(node, container.ref(), version);
+        return stored.isEmpty()
+                ? Optional.empty()
+                : Optional.of(decryptAndFilter(context,
+                        new OpenedObject(container, stored.get().withTieredReads(tiered, context.principal())),
+                        filters.readingFrom(segments)));
+    }
+
     public BatchReads batchReads() {
-        return new ClusterBatchReads(node, access, encryption);
+        return new ClusterBatchReads(this, node, access, encryption);
     }
 
     public ObjectReader storedBytes() {

@@ -61,6 +61,7 @@ import io.spillway.cluster.directory.ObjectCommand;
 import io.spillway.cluster.directory.ObjectHead;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.PastVersions;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.WriteId;
@@ -71,6 +72,9 @@ import io.spillway.policy.lifecycle.Deadlines;
  * locations change at will. Completed uploads and listings are left to tests on a whole node.
  */
 final class InMemoryDirectory implements Directory {
+    private static final PastVersions NO_PAST = new PastVersions(
+            new PastVersions.Reach(PastVersions.Source.NONE, Instant.EPOCH, false), List.of(), List.of(), Optional.empty());
+
     private final InstantSource clock = InstantSource.system();
     private final Random random = new Random(1);
     private final Map<ContainerName, Container> byName = new TreeMap<>();
@@ -509,5 +513,15 @@ final class InMemoryDirectory implements Directory {
     @Override
     public Outcome discardContainer(ContainerRef ref) {
         throw new UnsupportedOperationException("no file is ever lost here");
+    }
+
+    @Override
+    public PastVersions listAsOf(ContainerRef container, Instant moment, String prefix, String after, int limit) {
+        return NO_PAST;
+    }
+
+    @Override
+    public PastVersions findAsOf(ContainerRef container, Instant moment, ObjectKey key) {
+        return NO_PAST;
     }
 }

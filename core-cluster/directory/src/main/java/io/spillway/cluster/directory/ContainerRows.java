@@ -33,6 +33,12 @@ import io.spillway.policy.lifecycle.Deadlines;
  * {@link ObjectStoreException.Unavailable} if the reference is of no container that is listed.
  */
 public interface ContainerRows extends VersionRows {
+    /** Looks at up to {@code limit} keys with a prefix, and returns the versions that they had at a moment. */
+    PastVersions listAsOf(ContainerRef container, Instant moment, String prefix, String after, int limit)
+            throws ObjectStoreException;
+
+    PastVersions findAsOf(ContainerRef container, Instant moment, ObjectKey key) throws ObjectStoreException;
+
     /**
      * The chunk files of a metachunk.
      *

@@ -1,14 +1,17 @@
 package io.spillway.tier.restore;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.alarm.Alarm;
@@ -17,7 +20,10 @@ import io.spillway.cluster.api.history.History.Action;
 import io.spillway.cluster.api.job.JobContract;
 import io.spillway.cluster.api.job.JobRunner;
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.BucketAsOf;
 import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectLock.Bypass;
 import io.spillway.cluster.api.object.ObjectReader.VersionListRequest;
@@ -25,6 +31,7 @@ import io.spillway.cluster.api.object.ObjectReader.VersionListing;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.ObjectWriter.CopyRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.Tags;
@@ -97,6 +104,83 @@ class RollbackTest extends ProtectedScenario {
 
     private List<Object> snapshot() throws Exception {
         return List.of(contents(), versions().stream().map(entry -> entry.key() + " " + entry.id()).toList());
+    }
+
+    /** Reads a moment in pages of two keys. */
+    private Map<String, String> contentsAt(Instant moment) throws Exception {
+        BucketAsOf past = node.cluster().batchReads().asOf(TestNode.BUCKET, moment);
+        Map<String, String> contents = new LinkedHashMap<>();
+        for (Optional<String> after = Optional.of(""); after.isPresent();) {
+            BucketAsOf.Page page = past.list("", after.get(), 2);
+            assertThat(page.gone()).isEmpty();
+            for (ObjectStat listed : page.objects()) {
+                try (ObjectContent content = past.open(listed.ref().key())) {
+                    ByteBuffer bytes = ByteBuffer.allocate((int) listed.size());
+                    while (bytes.hasRemaining()) {
+                        content.read(bytes);
+                    }
+                    assertThat(contents.put(listed.ref().key().value(),
+                            Arrays.hashCode(bytes.array()) + " " + listed.etag() + " " + listed.attributes())).isNull();
+                }
+            }
+            after = page.next();
+        }
+        assertThat(List.copyOf(contents.keySet())).isSorted();
+        return contents;
+    }
+
+    private Map<String, String> contentsWithoutTags() throws Exception {
+        Map<String, String> contents = new TreeMap<>();
+        for (String key : node.list()) {
+            contents.put(key,
+                    Arrays.hashCode(node.read(key)) + " " + node.stat(key).etag() + " " + node.stat(key).attributes());
+        }
+        return contents;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5,false", "6,true"})
+    void everyMomentCanBeReadUntilItIsPurged(long seed, boolean versioned) throws Exception {
+        var random = new Random(seed);
+        Instant tooEarly = moment();
+        protect(HISTORY);
+        Map<Instant, Map<String, String>> moments = new LinkedHashMap<>();
+        for (int step = 0; step < 50; step++) {
+            if (versioned && step == 10) {
+                store().setVersioning(node.context(), TestNode.BUCKET, Versioning.ENABLED);
+            }
+            change(random, versioned && step >= 10);
+            moments.put(moment(), contentsWithoutTags());
+        }
+
+        for (var moment : moments.entrySet()) {
+            assertThat(contentsAt(moment.getKey())).isEqualTo(moment.getValue());
+        }
+        assertThatThrownBy(() -> contentsAt(tooEarly))
+                .hasMessageContaining("begins at " + history().state(bucket).since().orElseThrow());
+        BucketAsOf past = node.cluster().batchReads().asOf(TestNode.BUCKET, List.copyOf(moments.keySet()).get(25));
+        ObjectKey listed = past.list("", "", 1).objects().getFirst().ref().key();
+        history().purge(bucket, moment());
+        assertThatThrownBy(() -> past.open(listed)).isInstanceOf(ObjectStoreException.OutsideHistory.class);
+        assertThatThrownBy(() -> past.list("", listed.value(), 1))
+                .isInstanceOf(ObjectStoreException.OutsideHistory.class);
+    }
+
+    @Test
+    void withoutAHistoryVersionsTellAMomentUntilOneIsDestroyed() throws Exception {
+        store().setVersioning(node.context(), TestNode.BUCKET, Versioning.ENABLED);
+        node.put("a", bytes(1, 100));
+        node.put("b", bytes(2, 100));
+        VersionId first = node.stat("a").version();
+        Map<String, String> before = contentsWithoutTags();
+        Instant moment = moment();
+        node.put("a", bytes(3, 100));
+        node.delete("b");
+        node.put("c", bytes(4, 100));
+
+        assertThat(contentsAt(moment)).isEqualTo(before);
+        store().delete(node.context(), TestNode.ref("a").atVersion(first), WriteCondition.ALWAYS);
+        assertThatThrownBy(() -> contentsAt(moment)).hasMessageContaining("complete only from");
     }
 
     /** Rollbacks are among the changes, so later ones undo and redo them. */

@@ -69,6 +69,7 @@ public final class StoreErrors {
             }, e);
             case ObjectStoreException.Locked _ -> new S3Exception(S3ErrorCode.ACCESS_DENIED,
                     "Access Denied because object protected by object lock. " + clientMessageOf(e));
+            case ObjectStoreException.OutsideHistory _ -> toS3Exception(S3ErrorCode.INVALID_ARGUMENT, e);
             case ObjectStoreException.CopyRequired _ -> toS3Exception(S3ErrorCode.COPY_REQUIRED, e);
             case ObjectStoreException.TokenReused _ -> toS3Exception(S3ErrorCode.IDEMPOTENCY_PARAMETER_MISMATCH, e);
             case ObjectStoreException.KeyTooLong _ -> toS3Exception(S3ErrorCode.KEY_TOO_LONG, e);

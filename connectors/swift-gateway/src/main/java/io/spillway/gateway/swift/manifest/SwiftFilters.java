@@ -34,6 +34,7 @@ import io.spillway.gateway.swift.request.SwiftException;
 import io.spillway.gateway.swift.request.SwiftPath;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 /**
  * Joins the segments of large objects and hides expired objects. It runs inside the store, so S3 reads what Swift
  * wrote, even on a node without a Swift port. Each segment is read with the caller's own permissions.
@@ -99,6 +100,11 @@ public record SwiftFilters(ObjectReader store, ContainerNames names, ObjectFilte
             throw new ObjectStoreException.FunctionRefused("a function checks uploads to " + request.container() + "/"
                     + request.key() + "; send the object in a single PUT, not in segments");
         });
+    }
+
+    @Override
+    public ObjectFilters readingFrom(ObjectReader segments) {
+        return new SwiftFilters(segments, names, next, clock);
     }
 
     @Override

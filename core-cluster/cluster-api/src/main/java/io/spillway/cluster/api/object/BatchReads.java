@@ -33,6 +33,9 @@ public interface BatchReads {
      */
     List<Optional<ObjectContent>> fetch(ContainerName bucket, List<ObjectStat> versions) throws ObjectStoreException;
 
+    /** Returns a view of an earlier moment. Its objects can be passed to {@link #fetch}. */
+    BucketAsOf asOf(ContainerName bucket, Instant moment);
+
     /** Works like {@link #fetch}, but reads only the copies in targets, even where local ones exist. */
     List<Optional<ObjectContent>> fetchFromTargets(ContainerName bucket, List<ObjectStat> versions)
             throws ObjectStoreException;

@@ -6,6 +6,7 @@ import java.util.OptionalLong;
 
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
+
 /**
  * Lets functions inspect or replace an object's bytes during a request. The store asks after it has authorised the
  * request, so every front end gets the same filters.
@@ -19,6 +20,11 @@ public interface ObjectFilters {
 
     /** The one part of the appliance that reads the joined content of a manifest. Functions do not apply to it. */
     RequestContext.Principal EXPORT = new RequestContext.Principal.SystemPrincipal("export");
+
+    /** Returns filters that read the segments of manifests from another reader. */
+    default ObjectFilters readingFrom(ObjectReader segments) {
+        return this;
+    }
 
     /** Whether the object has expired, and only awaits its deletion. */
     default boolean isExpired(ObjectStat object) {

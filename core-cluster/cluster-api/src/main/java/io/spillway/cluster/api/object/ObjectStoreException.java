@@ -462,6 +462,13 @@ public abstract sealed class ObjectStoreException extends Exception {
         }
     }
 
+    /** A bucket cannot be read as of a moment. The message names the earliest one that works, if there is any. */
+    public static final class OutsideHistory extends ObjectStoreException {
+        public OutsideHistory(String reason) {
+            super(reason);
+        }
+    }
+
     public static final class TokenReused extends ObjectStoreException {
         public TokenReused() {
             super("the client token was used for a different request; use a new token");

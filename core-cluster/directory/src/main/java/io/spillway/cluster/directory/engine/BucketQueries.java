@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +37,7 @@ import io.spillway.cluster.directory.ContainerRows.WriteState;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.PastVersions;
 import io.spillway.cluster.directory.UpkeepCommand.CorrectUsage;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.container.ContainerReads;
@@ -135,6 +137,19 @@ public abstract sealed class BucketQueries extends RootQueries permits Directory
     public Optional<ObjectVersion> findVersionById(ContainerRef container, ObjectKey key, VersionId version)
             throws ObjectStoreException {
         return router.read(container, reads -> reads.exact(key, version));
+    }
+
+    @Override
+    public PastVersions listAsOf(ContainerRef container, Instant moment, String prefix, String after, int limit)
+            throws ObjectStoreException {
+        long passed = router.time().passed();
+        return router.read(container, reads -> reads.versionsAsOf(moment, prefix, after, limit, passed));
+    }
+
+    @Override
+    public PastVersions findAsOf(ContainerRef container, Instant moment, ObjectKey key) throws ObjectStoreException {
+        long passed = router.time().passed();
+        return router.read(container, reads -> reads.versionAsOf(moment, key, passed));
     }
 
     @Override

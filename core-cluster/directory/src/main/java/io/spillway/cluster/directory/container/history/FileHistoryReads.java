@@ -19,6 +19,7 @@ import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.directory.ClockFault;
+import io.spillway.cluster.directory.PastVersions;
 import io.spillway.cluster.directory.container.ContainerSchema;
 import io.spillway.cluster.directory.container.Header;
 import io.spillway.cluster.directory.container.Ids;
@@ -138,6 +139,16 @@ public abstract class FileHistoryReads implements HistoryReads {
 
     private static boolean isSubfolder(String folder, String key) {
         return key.indexOf('/', folder.length()) == key.length() - 1 && key.length() > folder.length();
+    }
+
+    @Override
+    public PastVersions versionsAsOf(Instant moment, String prefix, String after, int limit, long passed) {
+        return new PastListing(file, moment, historyState(passed)).list(prefix, after, limit, tables());
+    }
+
+    @Override
+    public PastVersions versionAsOf(Instant moment, ObjectKey key, long passed) {
+        return new PastListing(file, moment, historyState(passed)).find(key);
     }
 
     @Override

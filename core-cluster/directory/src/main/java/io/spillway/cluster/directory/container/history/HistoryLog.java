@@ -218,6 +218,12 @@ public final class HistoryLog {
                 Ids.prefixEnd(prefix).orElse(KeyRange.afterAllKeys()), after).isPresent();
     }
 
+    /** Returns the first keys from {@code low} on and before {@code high} that have an event after a time. */
+    static List<byte[]> keysChangedAfter(Database file, long time, byte[] low, byte[] high, int limit) {
+        return file.queryAll("SELECT DISTINCT key FROM history WHERE key>=? AND key<? AND time>? ORDER BY key LIMIT ?",
+                row -> row.bytes(1), low, high, time, limit);
+    }
+
     /** The keys that have changed at a time or later. */
     public static List<ObjectKey> keysSince(Database file, long time) {
         return file.queryAll("""

@@ -13,6 +13,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.directory.ClockFault;
+import io.spillway.cluster.directory.PastVersions;
 
 /** The reads behind {@link History} and {@link ProtectionQueue}. Their times are the directory's, in milliseconds. */
 public interface HistoryReads {
@@ -23,6 +24,12 @@ public interface HistoryReads {
     History.Steps differences(Instant moment, String prefix, Optional<ObjectKey> after, long now, long passed);
 
     History.Listing listAsOf(Instant moment, String folder, String after, long passed);
+
+    /** Looks at up to {@code limit} keys with a prefix, in all folders. From format level 27. */
+    PastVersions versionsAsOf(Instant moment, String prefix, String after, int limit, long passed);
+
+    /** From format level 27. */
+    PastVersions versionAsOf(Instant moment, ObjectKey key, long passed);
 
     List<History.Activity> activity(Instant from, Duration step);
 

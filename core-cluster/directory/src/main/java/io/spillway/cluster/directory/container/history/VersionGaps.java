@@ -10,6 +10,7 @@ import io.spillway.cluster.directory.container.Header;
 import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.container.policy.ExpiredTable;
 import io.spillway.cluster.directory.container.version.VersionRow;
+import io.spillway.cluster.directory.sqlite.Database;
 
 /**
  * Remembers when keys may have had versions of which no trace is left. A rollback that goes by versions would otherwise
@@ -43,6 +44,11 @@ public final class VersionGaps {
                 && HistoryNotes.tableExists(tx)) {
             GAPS.put(tx, ALL_KEYS, new Gap(0, tx.commitTime()));
         }
+    }
+
+    /** Returns the time from which on the versions tell what every key had. */
+    static long endOfLastGap(Database file) {
+        return GAPS.all(file).stream().mapToLong(Gap::to).max().orElse(0);
     }
 
     /** Turns the removal of a key into {@link Action#GONE}, unless its versions prove that it did not exist then. */

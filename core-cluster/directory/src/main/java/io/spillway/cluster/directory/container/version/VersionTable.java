@@ -202,7 +202,7 @@ public final class VersionTable {
      * Lists versions from {@code low}, inclusive, to {@code high}, exclusive. It verifies the neighbouring rows, so
      * that damage cannot hide any.
      */
-    static List<ObjectVersion> listKeyRange(Database file, byte[] low, byte[] high, int limit) {
+    public static List<ObjectVersion> listKeyRange(Database file, byte[] low, byte[] high, int limit) {
         return listKeyRange(file, low, high, limit, VersionTable::readForListing, ObjectVersion::key);
     }
 
