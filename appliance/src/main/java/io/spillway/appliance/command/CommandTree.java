@@ -125,6 +125,8 @@ final class CommandTree {
                             new Branch("outlook", OutlookCommand::new)),
                     new Branch("backup", BackupNoun::new,
                             new Branch("create", BackupCommand::new),
+                            new Branch("list", BackupListCommand::new),
+                            new Branch("export", BackupExportCommand::new),
                             new Branch("branch", BranchCommand::new),
                             new Branch("restore", RestoreCommand::new)),
 

@@ -30,6 +30,9 @@ import picocli.CommandLine.Parameters;
                 "  spillway bucket export archive/share/plans /mnt/plans-before --as-of yesterday --wait",
                 "  spillway bucket export archive /mnt/restored --plan"})
 final class ExportCommand extends ConsoleCommand implements Callable<Integer> {
+    static final String KEEP_FOLDER_MODE_HELP = "Leave the permissions of DIR as they are, even if they admit users whom"
+            + " the source's folders kept out.";
+
     @Parameters(index = "0", paramLabel = "BUCKET[/PREFIX]",
             description = "The objects to export. The prefix does not become part of the paths.")
     private String source = "";
@@ -44,8 +47,7 @@ final class ExportCommand extends ConsoleCommand implements Callable<Integer> {
     private Optional<Instant> asOf = Optional.empty();
 
     @Option(names = "--keep-folder-mode",
-            description = "Leave the permissions of DIR as they are, even if they admit users whom the source's folders"
-                    + " kept out.")
+            description = KEEP_FOLDER_MODE_HELP)
     private boolean keepFolderMode;
 
     @Mixin

@@ -7,6 +7,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import io.micronaut.context.annotation.Factory;
@@ -37,6 +38,7 @@ import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.encryption.EncryptionSettings;
 import io.spillway.cluster.store.AccountAuthoriser;
 import io.spillway.cluster.view.NodeView;
+import io.spillway.keys.AccountKeys;
 import io.spillway.keys.BuiltInKeyService;
 import io.spillway.keys.MasterKey;
 import io.spillway.keys.MasterKeySource;
@@ -105,7 +107,7 @@ final class ClusterFactory {
             membership.prepare(configuration.node().data().resolve(NodeFolders.DIRECTORY));
             ClusterNode cluster = shutdown.add("object store", ClusterNode.open(settings(membership.member()),
                     new ClusterNode.Dependencies(authoriser, above.clientReads(), clock, System::nanoTime, random,
-                            encryption(above, vault))));
+                            encryption(configuration.encryption(), above::accountKeys, vault))));
             membership.joinAndServe(cluster);
             return cluster;
         } catch (ChunkException.VolumeRefused | IOException | DamagedFileException e) {
@@ -114,9 +116,9 @@ final class ClusterFactory {
         }
     }
 
-    private EncryptionSettings encryption(BackReferences above, VaultConnection vault) {
-        EncryptionConfiguration encryption = configuration.encryption();
-        return new EncryptionSettings(Optional.of(new BuiltInKeyService(above::accountKeys)),
+    static EncryptionSettings encryption(EncryptionConfiguration encryption, Supplier<AccountKeys> keys,
+            VaultConnection vault) {
+        return new EncryptionSettings(Optional.of(new BuiltInKeyService(keys)),
                 vault.client().map(KeyService.class::cast),
                 encryption.vault().flatMap(EncryptionConfiguration.Vault::key), encryption.always(),
                 encryption.existing());
@@ -154,6 +156,10 @@ final class ClusterFactory {
     }
 
     private ClusterConfiguration settings(Optional<GroupMember> member) throws IOException {
+        return settings(configuration, owner(), member);
+    }
+
+    static ClusterConfiguration settings(Configuration configuration, VolumeOwner owner, Optional<GroupMember> member) {
         StoreConfiguration store = configuration.store();
         Storage defaults = Storage.DEFAULT;
         Storage storage = new Storage(store.storagePolicies(), Math.toIntExact(store.metachunkSize().bytes()),
@@ -161,7 +167,7 @@ final class ClusterFactory {
                 configuration.tier().garbageGrace(), store.idleUploads(), defaults.orphanAge(), defaults.reserve(),
                 store.keptChanges(), store.longestRetention());
         return new ClusterConfiguration(configuration.node().data().resolve(NodeFolders.DIRECTORY),
-                configuration.node().volumes(), owner(), storage, configuration.node().services(),
+                configuration.node().volumes(), owner, storage, configuration.node().services(),
                 (switch (configuration.node().profile()) {
                     case SMALL -> ClusterConfiguration.Profile.SMALL;
                     case NORMAL -> ClusterConfiguration.Profile.NORMAL;

@@ -244,6 +244,9 @@ final class VerdictScenes {
                                     "rules: [{ name: all, when: object.size > 0, then: { tier: safe } }]");
                             on.must("bucket offload @/share share --yes --wait");
                         }),
+                offline("backup export", "share @/from-backup " + from + "safe-target",
+                        "share/absent @/nothing " + from + "safe-target", "absent @/nothing " + from + "safe-target"),
+                offline("backup list", from + "safe-target", "absent " + from + "safe-target"),
                 offline("target extract", "--to @/extracted " + from + "safe-target",
                         "--to @/nothing " + from + "empty", "--to @/no-pack " + from + "safe-target absent"),
                 assessed("bucket free-source", "@/share share --rehearsal RECEIPT --grace 0s --yes --wait",

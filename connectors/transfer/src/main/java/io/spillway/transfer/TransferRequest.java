@@ -88,6 +88,11 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
         return new TransferRequest(route, account, bucket, prefix, excludes, options, offload, putBackPath, losses, asOf);
     }
 
+    public TransferRequest withPrefix(String other) {
+        return new TransferRequest(route, account, bucket, other, excludes, options, offload, putBackPath,
+                acceptedLosses, asOf);
+    }
+
     public TransferRequest withMoment(Optional<Instant> moment) {
         return new TransferRequest(route, account, bucket, prefix, excludes, options, offload, putBackPath,
                 acceptedLosses, moment);

@@ -73,14 +73,7 @@ class ProtectionPagesIT {
             ui.shows("The copy matches the source");
             assertThat(keys).allSatisfy(
                     key -> assertThat(folder.resolve("out/before/" + key)).hasBinaryContent(new byte[]{1}));
-            try (S3Client s3 = Operator.s3(node.s3(), ApplianceCredentials.of(data))) {
-                s3.putBucketPolicy(request -> request.bucket("photos").policy("""
-                        {"Statement": [{"Effect": "Deny", "Principal": "*", "Action": "s3:GetObjectVersion",
-                          "Resource": "arn:aws:s3:::photos/last"}]}"""));
-            }
             console.go(past);
-            ui.button("Preview last").click();
-            ui.shows("allow s3:GetObjectVersion");
             ui.submit("Restore " + ODD);
             ui.shows(ODD);
             ui.shows("Roll back 1 key");
@@ -94,7 +87,14 @@ class ProtectionPagesIT {
             confirm(ui, "1 key");
             assertThat(bucket.read(ODD).orElseThrow()).containsExactly(2);
 
+            try (S3Client s3 = Operator.s3(node.s3(), ApplianceCredentials.of(data))) {
+                s3.putBucketPolicy(request -> request.bucket("photos").policy("""
+                        {"Statement": [{"Effect": "Deny", "Principal": "*", "Action": "s3:GetObjectVersion",
+                          "Resource": "arn:aws:s3:::photos/last"}]}"""));
+            }
             console.go(past);
+            ui.button("Preview last").click();
+            ui.shows("allow s3:GetObjectVersion");
             ui.follow("2026/");
             ui.submit("Restore this folder…");
             confirm(ui, "20 keys");

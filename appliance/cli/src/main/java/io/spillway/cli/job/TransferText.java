@@ -135,7 +135,9 @@ public final class TransferText {
                     .forEach(finding -> text.append("  ").append(formatFinding(finding)).append('\n'));
         }
         if (job.findings().stream().anyMatch(count -> count.count() > MAX_EXAMPLES) && job.state() != WorkState.READY) {
-            text.append("All names: spillway job findings ").append(job.transfer()).append('\n');
+            text.append(job.transfer().isEmpty()
+                    ? "For all names, repeat the command with --json.\n"
+                    : "All names: spillway job findings " + job.transfer() + "\n");
         }
         return text.toString();
     }

@@ -9,6 +9,7 @@ import io.spillway.admin.Call;
 import io.spillway.admin.EvacuationAnswer;
 import io.spillway.admin.PriceAnswer;
 import io.spillway.admin.ProbeAnswer;
+import io.spillway.admin.RestorePointsAnswer;
 import io.spillway.admin.RetentionGapAnswer;
 import io.spillway.admin.TargetAnswer;
 import io.spillway.admin.TargetAuditAnswer;
@@ -85,6 +86,11 @@ public final class TargetCalls {
 
     public static Call<TargetAuditAnswer> startAudit(String target) {
         return Call.post(TargetAuditAnswer.class, "/v1/target-audits").with(Map.of("target", target));
+    }
+
+    /** @param query may name a {@code target} and a {@code bucket} */
+    public static Call<RestorePointsAnswer> restorePoints(Map<String, ?> query) {
+        return Call.get(RestorePointsAnswer.class, "/v1/restore-points").with(query);
     }
 
     public static Call<BackupAnswer> startBackup(String target) {

@@ -13,7 +13,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.bucket.Bucket;
 
-/** Lists the objects of an export in pages: all under its prefix, or the file or folder that a put-back names. */
+/** Lists the objects of an export in pages: all under its prefix, or one file or folder there. */
 final class ExportListing {
     private final Bucket bucket;
     private final String folder;
@@ -21,10 +21,12 @@ final class ExportListing {
     private List<String> exactNames;
     private Optional<String> next;
 
-    /** @param after the last name that is done; empty for the beginning */
-    ExportListing(Bucket bucket, TransferRequest request, String after) {
+    /**
+     * @param path the only file or folder to list; empty for all
+     * @param after the last name that is done; empty for the beginning
+     */
+    ExportListing(Bucket bucket, TransferRequest request, String path, String after) {
         this.bucket = bucket;
-        String path = request.putBackPath().orElse("");
         // The object whose key is the prefix represents the export's folder, and is skipped.
         exactNames = Stream.of(path, path + "/").filter(name -> !path.isEmpty() && name.length() > after.length())
                 .toList();

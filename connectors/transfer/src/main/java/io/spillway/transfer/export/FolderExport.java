@@ -52,6 +52,7 @@ public final class FolderExport implements Transfer {
     private static final int BATCH_FILES = 256;
 
     final TransferRequest request;
+    private final String selectedPath;
     final Folder folder;
     private final AllowedFolders allowed;
     final Bucket bucket;
@@ -62,9 +63,11 @@ public final class FolderExport implements Transfer {
     private final Semaphore memory = new Semaphore(
             Math.clamp(Hardware.detect().heap() / 8, 2 * ItemBatch.MAX_BYTES, 64 * ItemBatch.MAX_BYTES), true);
 
-    public FolderExport(TransferRequest request, Folder folder, AllowedFolders allowed, Bucket bucket,
+    /** @param selectedPath the only file or folder below the prefix to write; empty for all */
+    public FolderExport(TransferRequest request, String selectedPath, Folder folder, AllowedFolders allowed, Bucket bucket,
             Throttle throttle, FormatLevel level, InstantSource clock) {
         putBack = request.putBackPath().map(_ -> new PutBack(FileNames.path(folder.path()), clock));
+        this.selectedPath = selectedPath;
         this.level = level;
         this.request = request;
         this.folder = folder;
@@ -80,7 +83,7 @@ public final class FolderExport implements Transfer {
                     + "; give the user of the service write access, and under systemd add the folder to"
                     + " ReadWritePaths");
         }
-        boolean empty = new ExportListing(bucket, request, "").nextPage().isEmpty();
+        boolean empty = new ExportListing(bucket, request, selectedPath, "").nextPage().isEmpty();
         if (putBack.isPresent()) {
             putBack.get().requireNonEmptyShare();
             if (empty) {
@@ -197,7 +200,7 @@ public final class FolderExport implements Transfer {
         }
         Items objects = new Items() {
             private final Deque<Item> page = new ArrayDeque<>();
-            private final ExportListing listing = new ExportListing(bucket, request, after);
+            private final ExportListing listing = new ExportListing(bucket, request, selectedPath, after);
 
             @Override
             public Optional<Item> next() throws TransferException, ObjectStoreException {

@@ -28,14 +28,18 @@ public final class CopyAssessment {
     private CopyAssessment() {}
 
     public static Assessment of(TransferJob job, Instant now) {
-        Claim claim = JobClaims.of(job.request().kind());
+        return of(JobClaims.of(job.request().kind()), job, now);
+    }
+
+    /** Leaves {@link CopyClaims#BACKUP_USABLE} to the caller. */
+    public static Assessment of(Claim claim, TransferJob job, Instant now) {
         Assessment assessment = JobClaims.assess(claim, now, job.id(), job.state(), job.problem());
         if (job.state() != JobState.DONE) {
             return assessment;
         }
         Instant ended = job.ended().orElse(now);
         for (Check check : claim.checks()) {
-            if (!check.equals(JobClaims.ENDED)) {
+            if (!check.equals(JobClaims.ENDED) && !check.equals(CopyClaims.BACKUP_USABLE)) {
                 assessment = assessment.with(check, resultOf(check, job, ended));
             }
         }
@@ -56,7 +60,7 @@ public final class CopyAssessment {
             return job.problems() == 0
                     ? passed
                     : new Result.Failed(Plural.count(job.failedItems(), "item", "is", "are")
-                            + " missing or different; see: spillway job findings " + job.id());
+                            + " missing or different" + (job.id().isEmpty() ? "" : "; see: spillway job findings " + job.id()));
         }
         if (check.equals(CopyClaims.STORED_DATA)) {
             return storedData(job, ended);

@@ -13,9 +13,11 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.transfer.Tally;
+import io.spillway.transfer.Transfer;
 import io.spillway.transfer.Transfer.Item;
 import io.spillway.transfer.TransferException;
 
@@ -56,6 +58,30 @@ final class OrderedPool implements AutoCloseable {
                 body -> factory.newThread(sizer.isPresent() ? () -> sizer.get().watch(body) : body));
         this.sizer = sizer;
         this.step = step;
+    }
+
+    /** Runs between results, on the thread that lists the items. */
+    interface Tick {
+        void run() throws ObjectStoreException;
+    }
+
+    /** Processes all items, hands out their results in order, and ticks at least once in each interval. */
+    void processAll(Transfer.Items items, Duration interval, Consumer<Result> results, Tick tick)
+            throws TransferException, ObjectStoreException, InterruptedException {
+        boolean more = true;
+        while (more || !isEmpty()) {
+            if (more && hasCapacity()) {
+                Optional<Item> next = items.next();
+                next.ifPresent(this::submit);
+                more = next.isPresent();
+            }
+            Optional<Result> done = poll(more && hasCapacity() ? Duration.ZERO : interval);
+            while (done.isPresent()) {
+                results.accept(done.get());
+                done = poll(Duration.ZERO);
+            }
+            tick.run();
+        }
     }
 
     boolean hasCapacity() {

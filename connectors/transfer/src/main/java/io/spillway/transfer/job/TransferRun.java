@@ -221,22 +221,7 @@ final class TransferRun {
                     throttle.throwIfStopped();
                     step.apply(item, tally);
                 })) {
-            boolean more = true;
-            while (more || !pool.isEmpty()) {
-                if (more && pool.hasCapacity()) {
-                    Optional<Item> next = items.next();
-                    next.ifPresent(pool::submit);
-                    more = next.isPresent();
-                }
-                Optional<OrderedPool.Result> done = pool.poll(more && pool.hasCapacity()
-                        ? Duration.ZERO
-                        : PUBLISH_INTERVAL);
-                while (done.isPresent()) {
-                    pass.add(done.get());
-                    done = pool.poll(Duration.ZERO);
-                }
-                pass.tick();
-            }
+            pool.processAll(items, PUBLISH_INTERVAL, pass::add, pass::tick);
         } finally {
             pass.publish();
             checkpoint();

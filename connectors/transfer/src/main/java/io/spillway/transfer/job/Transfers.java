@@ -76,7 +76,7 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
                 new FolderImport(request, folder, sources, bucket, writer, forecast, throttle,
                         tiering.directTargets());
             case Route.ToFolder(Folder folder) ->
-                new FolderExport(request, folder,
+                new FolderExport(request, request.putBackPath().orElse(""), folder,
                         request.putBackPath().isPresent() ? putBackDestinations() : destinations, bucket, throttle,
                         levels.current(), clock);
             case Route.FromS3 s3 ->
