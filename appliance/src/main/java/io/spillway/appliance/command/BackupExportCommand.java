@@ -44,6 +44,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.restore.RebuildResult;
+import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.verdict.Assessment;
 import io.spillway.cluster.api.verdict.CopyClaims;
 import io.spillway.tier.restore.BackupCatalog;
@@ -147,7 +148,7 @@ final class BackupExportCommand extends ConsoleCommand implements Callable<Integ
     /**
      * The result of an export from a backup. The files are those of the moment {@code asOf}, out of the backup that was
      * made at {@code backup}. {@code exact} says that the backup's history had the moment that was asked for.
-     * {@code problems} names newer backups that could not be used.
+     * {@code problems} says why that backup may not be the one that was wanted.
      */
     @Serdeable
     @JsonInclude(JsonInclude.Include.ALWAYS)
@@ -267,9 +268,13 @@ final class BackupExportCommand extends ConsoleCommand implements Callable<Integ
     }
 
     private int report(BackupMoment moment, ForegroundExport.Result result) {
-        List<String> problems = findProblems(moment.restored());
+        List<String> problems = new ArrayList<>(findProblems(moment.restored()));
+        moment.backup().protection()
+                .filter(how -> how.recoveryPoint().isEmpty() && how.fellBack() > 0 && moment.exact().isEmpty())
+                .ifPresent(how -> problems.add("the bucket had no recovery point, and "
+                        + Plural.count(how.fellBack(), "key", "has", "have") + " earlier content"));
         Assessment assessment = CopyAssessment.of(CopyClaims.EXPORTED_FROM_BACKUP, result.job(), clock.instant())
-                .require(CopyClaims.BACKUP_USABLE, problems.isEmpty(), "a newer backup could not be used");
+                .require(CopyClaims.BACKUP_USABLE, problems.isEmpty(), "see the warnings above");
         TransferAnswer export = TransferAnswers.of(result.job());
         List<FindingAnswer> findings = result.findings().stream().map(TransferAnswers::of).toList();
         answer.print(AdminClient.write(new BackupExportAnswer(moment.exact().orElse(moment.completeUntil()),

@@ -1,13 +1,19 @@
 package io.spillway.system.thrasher;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.system.command.CommandProcess;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** Recovery points and rollbacks. */
 final class ProtectionActions {
@@ -47,6 +53,32 @@ final class ProtectionActions {
         void rollBack(Deployment on) throws Exception {
             on.primary.run(bucket.tenant.namespace, "bucket rollback --yes --wait", bucket.name, "--to", time);
             acknowledge();
+        }
+
+        /** An export of this moment that exits with 0 has exactly its files. Only a hidden fault excuses another code. */
+        void checkExport(Deployment on) throws Exception {
+            Path folder = Files.createTempDirectory(on.folder, "export");
+            String words = "bucket export --yes --wait --accept empty-source,acl-unknown --as-of " + time;
+            if (!on.hidesFaults()) {
+                on.primary.run(bucket.tenant.namespace, words, bucket.name, folder);
+            } else if (on.primary.attempt(bucket.tenant.namespace, words + " --timeout 1m", bucket.name, folder)
+                    .code() != 0) {
+                return;
+            }
+            Map<String, String> expected = new TreeMap<>();
+            values.forEach((key, value) -> {
+                if (!key.contains("?") && !value.equals(Fact.ABSENT)) {
+                    expected.put(key, value.split(" ", 2)[0]);
+                }
+            });
+            Map<String, String> exported = new TreeMap<>();
+            for (Path file : FileTrees.walk(folder)) {
+                if (Files.isRegularFile(file)) {
+                    exported.put(folder.relativize(file).toString(), Client.digest("MD5", Files.readAllBytes(file)));
+                }
+            }
+            assertThat(exported).as("the export of %s as of %s", bucket, time).isEqualTo(expected);
+            FileTrees.delete(folder);
         }
 
         void acknowledge() {
@@ -94,6 +126,9 @@ final class ProtectionActions {
         Moment before = scramble(on, bucket);
         if (on.random.nextBoolean()) {
             OperatorActions.tier(on, bucket);
+        }
+        if (on.primary.json(Site.DEFAULT, "upgrade status").get("level").asInt() >= 27) {
+            before.checkExport(on);
         }
         if (on.hidesFaults() && !bucket.has("encryption")) {
             on.note("import a backdated file into " + bucket);

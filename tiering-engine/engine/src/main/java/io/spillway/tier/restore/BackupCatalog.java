@@ -60,7 +60,7 @@ public record BackupCatalog(ClusterBackups backups) {
      */
     public Map<ContainerRef, ContainerName> readNames(Target target, Path scratch, NameReader names,
             Consumer<String> problems) throws RestoreException, CloudException, IOException {
-        var reader = new BackupReader(target, BackupDownloads::download, scratch, Restore.PlainBackups.TRUSTED, names,
+        var reader = new BackupReader(target, scratch, Restore.PlainBackups.TRUSTED, names,
                 unusable -> problems.accept("backup " + unusable.key() + " cannot be used: " + unusable.reason()));
         Map<ContainerRef, ContainerName> found = new HashMap<>();
         var _ = reader.readNewestUsable(backups.namespace(), (file, _, _) -> found.putAll(names.readNamespace(file)));
