@@ -27,7 +27,6 @@ import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.node.NodeRestore;
 import io.spillway.appliance.node.OutgoingConnections;
 import io.spillway.appliance.node.VaultConnection;
-import io.spillway.appliance.transfer.BackupMoment;
 import io.spillway.appliance.transfer.TransferAnswers;
 import io.spillway.appliance.wiring.ReadOnlyStore;
 import io.spillway.cli.common.AcceptedLosses;

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +19,6 @@ import java.util.stream.Stream;
 
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.AllowedFoldersAnswer;
-import io.spillway.appliance.admin.Parameter;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.job.JobRefusedException;
 import io.spillway.cluster.api.name.AccountName;
@@ -179,7 +177,8 @@ public final class TransferRequests {
                 credentials, validateRate(wanted.rate()));
     }
 
-    public TransferJob plan(NamespaceName namespace, WantedExport wanted)
+    /** @param moment the parsed {@code asOf} */
+    public TransferJob plan(NamespaceName namespace, WantedExport wanted, Optional<Instant> moment)
             throws Refused, JobRefusedException, ObjectStoreException {
         ContainerName bucket = parseBucket(namespace, wanted.bucket());
         AccountName account = directory.findContainer(bucket)
@@ -189,7 +188,6 @@ public final class TransferRequests {
         List<String> excludes = validateExcludes(wanted.exclude());
         long rate = validateRate(wanted.rate());
         OptionalLong granted = verifyFolderGrant(wanted.grant(), folder);
-        Optional<Instant> moment = Parameter.parseInstant(wanted.asOf()).map(time -> time.truncatedTo(ChronoUnit.MILLIS));
         if (moment.isPresent()) {
             directory.levels().require(FormatLevel.V27, "--as-of");
             var _ = transfers.reads().asOf(bucket, moment.get()).requireCovered();

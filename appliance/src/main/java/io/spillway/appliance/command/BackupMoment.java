@@ -1,4 +1,4 @@
-package io.spillway.appliance.transfer;
+package io.spillway.appliance.command;
 
 import java.time.Instant;
 import java.util.List;
@@ -18,15 +18,15 @@ import io.spillway.cluster.api.restore.RebuildResult;
  * @param backup the bucket as its backup has it
  * @param exact present if that backup's history has the moment that was asked for
  */
-public record BackupMoment(ReadOnlyStore store, NodeRestore.RestoreResult restored, RebuildResult.Container backup,
+record BackupMoment(ReadOnlyStore store, NodeRestore.RestoreResult restored, RebuildResult.Container backup,
         Optional<Instant> exact) implements AutoCloseable {
     /** Restores and opens the last backup up to a time. */
-    public interface Restorer {
+    interface Restorer {
         BackupMoment restore(Instant upTo) throws Exception;
     }
 
     /** Lists the times of a bucket's backups, oldest first. */
-    public interface BackupTimes {
+    interface BackupTimes {
         List<Instant> of(ContainerRef bucket) throws Exception;
     }
 
@@ -34,7 +34,7 @@ public record BackupMoment(ReadOnlyStore store, NodeRestore.RestoreResult restor
      * Finds the backup that comes closest to a moment. The newest is tried first, because its history usually reaches
      * back far enough; then the first one after the moment, for a short history; then the last one before it.
      */
-    public static BackupMoment find(Optional<Instant> wanted, Restorer restorer, BackupTimes times) throws Exception {
+    static BackupMoment find(Optional<Instant> wanted, Restorer restorer, BackupTimes times) throws Exception {
         BackupMoment newest = restorer.restore(Instant.MAX);
         if (wanted.isEmpty() || !wanted.get().isBefore(newest.completeUntil())) {
             return newest;
@@ -66,7 +66,7 @@ public record BackupMoment(ReadOnlyStore store, NodeRestore.RestoreResult restor
     }
 
     /** Returns the time up to which the backup has every write: a protected bucket's recovery point. */
-    public Instant completeUntil() {
+    Instant completeUntil() {
         return backup.protection().flatMap(RebuildResult.Protected::recoveryPoint).filter(backup.asOf()::isAfter)
                 .orElse(backup.asOf());
     }
