@@ -114,7 +114,8 @@ public class TransferController {
     @Post("/exports")
     @Needs(Role.OPERATOR)
     TransferAnswer planExport(@Body WantedExport wanted) throws Refused, JobRefusedException, ObjectStoreException {
-        return TransferAnswers.of(requests.plan(RequestNamespace.current(), wanted, Parameter.parseInstant(wanted.asOf())));
+        return TransferAnswers
+                .of(requests.plan(RequestNamespace.current(), wanted, Parameter.parseInstant(wanted.asOf())));
     }
 
     /** Plans an export that puts files back into their share, and replaces nothing. It starts when it is resumed. */

@@ -90,8 +90,10 @@ final class BackupListCommand extends ConsoleCommand implements Callable<Integer
     @Override
     public Integer call() throws Exception {
         RestorePointsAnswer points = target.type().isEmpty() ? askAppliance() : readTarget();
-        answer.print(AdminClient.write(points), () -> (bucket.isPresent() ? formatBackups(points) : formatBuckets(points))
-                + points.problems().stream().map(problem -> "problem: " + problem + "\n").collect(Collectors.joining()));
+        answer.print(AdminClient.write(points),
+                () -> (bucket.isPresent() ? formatBackups(points) : formatBuckets(points))
+                        + points.problems().stream().map(problem -> "problem: " + problem + "\n")
+                                .collect(Collectors.joining()));
         return answer.concludeQuietly(
                 CommandClaims.report(points.problems().isEmpty(), "some targets or backups could not be read"));
     }

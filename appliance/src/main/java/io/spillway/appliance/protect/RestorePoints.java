@@ -45,7 +45,8 @@ public final class RestorePoints {
     public void addBucket(String name, ContainerRef container, Optional<Instant> historySince) {
         buckets.add(new BucketPoints(name, historySince.orElse(null), catalogs.entrySet().stream()
                 .flatMap(target -> target.getValue().restorable(container).stream()
-                        .map(backup -> new RestorePoint(backup.made(), target.getKey(), backup.incremental(), backup.bytes())))
+                        .map(backup -> new RestorePoint(backup.made(), target.getKey(), backup.incremental(),
+                                backup.bytes())))
                 .sorted(Comparator.comparing(RestorePoint::made)).toList()));
     }
 

@@ -92,7 +92,8 @@ public final class TransferRequests {
     public record WantedExport(@Nullable String bucket, @Nullable String prefix, @Nullable String folder,
             @Nullable Long rate, @Nullable List<String> exclude, @Nullable Boolean overwrite,
             @Nullable Boolean checksum,
-            @Nullable String grant, @Nullable String asOf, @Nullable Boolean keepFolderMode, @Nullable Boolean created) {}
+            @Nullable String grant, @Nullable String asOf, @Nullable Boolean keepFolderMode,
+            @Nullable Boolean created) {}
 
     /**
      * An offload of the files in the folder {@code source} that the policy of {@code bucket} would tier. {@code every}

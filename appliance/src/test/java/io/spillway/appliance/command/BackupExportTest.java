@@ -86,11 +86,13 @@ class BackupExportTest extends DisasterScenario {
         assertThat(out().toFile().list()).containsExactly("a");
         assertThat(out().resolve("a")).hasBinaryContent(content("third"));
 
-        assertThat(export(0, "docs/plans", "--as-of", betweenBackups).out()).containsIgnoringWhitespaces("from the history");
+        assertThat(export(0, "docs/plans", "--as-of", betweenBackups).out())
+                .containsIgnoringWhitespaces("from the history");
         assertThat(out().resolve("a")).hasBinaryContent(content("second"));
         assertThat(out().resolve("b")).hasBinaryContent(content("plans/b"));
 
-        assertThat(export(0, "docs/plans/a", "--as-of", beforeHistory).out()).containsIgnoringWhitespaces("nearest earlier");
+        assertThat(export(0, "docs/plans/a", "--as-of", beforeHistory).out())
+                .containsIgnoringWhitespaces("nearest earlier");
         assertThat(out().toFile().list()).containsExactly("a");
         assertThat(out().resolve("a")).hasBinaryContent(content("first"));
 

@@ -28,7 +28,8 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
         Set<String> acceptedLosses, Optional<Instant> asOf) {
     public TransferRequest(Route route, AccountName account, ContainerName bucket, String prefix, List<String> excludes,
             Set<Option> options) {
-        this(route, account, bucket, prefix, excludes, options, Optional.empty(), Optional.empty(), Set.of(), Optional.empty());
+        this(route, account, bucket, prefix, excludes, options, Optional.empty(), Optional.empty(), Set.of(),
+                Optional.empty());
     }
 
     public TransferRequest {
@@ -81,11 +82,13 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
     }
 
     public TransferRequest with(Offload terms) {
-        return new TransferRequest(route, account, bucket, prefix, excludes, options, Optional.of(terms), putBackPath, acceptedLosses, asOf);
+        return new TransferRequest(route, account, bucket, prefix, excludes, options, Optional.of(terms), putBackPath,
+                acceptedLosses, asOf);
     }
 
     public TransferRequest withAcceptedLosses(Set<String> losses) {
-        return new TransferRequest(route, account, bucket, prefix, excludes, options, offload, putBackPath, losses, asOf);
+        return new TransferRequest(route, account, bucket, prefix, excludes, options, offload, putBackPath, losses,
+                asOf);
     }
 
     public TransferRequest withPrefix(String other) {

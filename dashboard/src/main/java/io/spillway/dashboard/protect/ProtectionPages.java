@@ -106,7 +106,8 @@ public class ProtectionPages {
         String key = queryParameter(request, "key");
         InputStream content = visitInBucketNamespace(request, bucket)
                 .open(S3Calls.pastObject(bucket, key, parseTime(queryParameter(request, "asOf"))));
-        Optional<Preview> preview = Optional.of(Preview.of(key)).filter(_ -> request.getParameters().contains("preview"));
+        Optional<Preview> preview = Optional.of(Preview.of(key))
+                .filter(_ -> request.getParameters().contains("preview"));
         return HttpResponse.ok(content)
                 .contentType(preview.flatMap(Preview::contentType).orElse(MediaType.APPLICATION_OCTET_STREAM))
                 .header("Content-Disposition", (preview.filter(Preview::isInline).isPresent() ? "inline" : "attachment")
@@ -126,7 +127,8 @@ public class ProtectionPages {
             throws UnreachableException, RefusedException {
         return Visit.redirectTo("/transfers/" + visitInBucketNamespace(request, bucket)
                 .call(TransferCalls.planExport(Map.of("bucket", NamespaceName.local(bucket), "prefix",
-                        queryParameter(request, "prefix"), "asOf", parseTime(queryParameter(request, "asOf")).toString(),
+                        queryParameter(request, "prefix"), "asOf",
+                        parseTime(queryParameter(request, "asOf")).toString(),
                         "folder", form.getOrDefault("folder", "").strip())))
                 .transfer());
     }

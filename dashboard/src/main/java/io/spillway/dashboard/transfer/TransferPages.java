@@ -138,7 +138,8 @@ public class TransferPages {
     private static Map<String, Object> requestFields(Map<String, String> form, String... names)
             throws RefusedException {
         Map<String, Object> wanted = new HashMap<>(Visit.nonBlankFields(form, names));
-        Visit.nonBlankFields(form, "overwrite", "checksum", "allFolders", "opaqueEtags", "retainFromMtime", "keepFolderMode").keySet()
+        Visit.nonBlankFields(form, "overwrite", "checksum", "allFolders", "opaqueEtags", "retainFromMtime",
+                "keepFolderMode").keySet()
                 .forEach(option -> wanted.put(option, true));
         Visit.nonBlankFields(form, "exclude").forEach((name, patterns) -> wanted.put(name,
                 Stream.of(patterns.split(",", -1)).map(String::strip).filter(pattern -> !pattern.isEmpty()).toList()));

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.spillway.system.transfer.Operator;
 import io.spillway.cluster.api.FreePorts;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
@@ -19,6 +18,7 @@ import io.spillway.system.command.CommandProcess;
 import io.spillway.system.function.CommandLine;
 import io.spillway.system.identity.IdentityScripts;
 import io.spillway.system.python.PythonTool;
+import io.spillway.system.transfer.Operator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

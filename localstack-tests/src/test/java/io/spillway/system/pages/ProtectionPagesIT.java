@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.spillway.system.transfer.Operator;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.SuppliedKey;
 import io.spillway.system.function.CommandLine;
+import io.spillway.system.transfer.Operator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +33,8 @@ class ProtectionPagesIT {
     void aWaveIsFoundAndRolledBack(@TempDir Path folder) throws Exception {
         Path data = folder.resolve("data");
         try (Console console = Console.open();
-                var node = ApplianceProcess.start(ApplianceProcess.Launch.on(data).with("buckets=photos,other", "export.folders=" + folder.resolve("out")));
+                var node = ApplianceProcess.start(ApplianceProcess.Launch.on(data).with("buckets=photos,other",
+                        "export.folders=" + folder.resolve("out")));
                 Bucket bucket = new Bucket(node.s3(), ApplianceCredentials.of(data), "photos")) {
             var ui = new BrowserPages(console);
             CommandLine cli = CommandLine.of(data);

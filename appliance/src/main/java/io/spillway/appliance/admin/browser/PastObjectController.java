@@ -31,6 +31,7 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.Authoriser.Resource;
 import io.spillway.cluster.api.object.BucketAsOf;
 import io.spillway.cluster.api.object.ObjectContent;
@@ -38,7 +39,6 @@ import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.gateway.s3.auth.UrlPresigner;
 import io.spillway.line.BulkInput;
-import io.spillway.cluster.api.object.Authoriser.Action;
 import org.jspecify.annotations.Nullable;
 
 /** Reads objects as they were. S3 clients cannot reach the history, so the content passes through the admin port. */

@@ -157,7 +157,10 @@ public final class Bucket {
 
     /** Opens the content that clients uploaded, which for a Swift large object is that of its segments. */
     public ObjectContent open(ObjectKey key) throws ObjectStoreException {
-        return past.isPresent() ? past.get().open(key) : store.get(new RequestContext(ObjectFilters.EXPORT, "export", Instant.MAX), ObjectRef.current(name, key));
+        return past.isPresent()
+                ? past.get().open(key)
+                : store.get(new RequestContext(ObjectFilters.EXPORT, "export", Instant.MAX),
+                        ObjectRef.current(name, key));
     }
 
     /** The newest versions and delete markers of one key, about {@code limit} at most, oldest first. */

@@ -273,6 +273,9 @@ final class ExportItem implements Item {
             tally.report(export.request.asOf().isPresent() ? Kind.GONE : Kind.VANISHED, name, "");
         } catch (ObjectStoreException.InvalidPart e) {
             reportUnreadable(e, tally);
+        } catch (ObjectStoreException.OutsideHistory e) {
+            // If the whole moment has left the history, the next page of the listing ends the job.
+            tally.report(Kind.GONE, name, String.valueOf(e.getMessage()));
         } catch (ObjectStoreException.Archived _) {
             reportArchived(tally);
         } catch (ObjectStoreException.Damaged | ObjectStoreException.Shredded | ObjectStoreException.KeyRefused e) {

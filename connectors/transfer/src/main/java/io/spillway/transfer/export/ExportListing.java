@@ -46,7 +46,8 @@ final class ExportListing {
         }
         exactNames = List.of();
         BucketAsOf.Page listing = bucket.list(next.orElseThrow());
-        listing.objects().stream().filter(object -> object.ref().key().value().startsWith(folder)).forEach(object -> page.put(object.ref().key(), Optional.of(object)));
+        listing.objects().stream().filter(object -> object.ref().key().value().startsWith(folder))
+                .forEach(object -> page.put(object.ref().key(), Optional.of(object)));
         listing.gone().forEach(key -> page.put(key, Optional.empty()));
         next = listing.next().filter(key -> key.startsWith(folder));
         return page;

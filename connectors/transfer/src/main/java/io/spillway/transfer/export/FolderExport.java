@@ -64,7 +64,8 @@ public final class FolderExport implements Transfer {
             Math.clamp(Hardware.detect().heap() / 8, 2 * ItemBatch.MAX_BYTES, 64 * ItemBatch.MAX_BYTES), true);
 
     /** @param selectedPath the only file or folder below the prefix to write; empty for all */
-    public FolderExport(TransferRequest request, String selectedPath, Folder folder, AllowedFolders allowed, Bucket bucket,
+    public FolderExport(TransferRequest request, String selectedPath, Folder folder, AllowedFolders allowed,
+            Bucket bucket,
             Throttle throttle, FormatLevel level, InstantSource clock) {
         putBack = request.putBackPath().map(_ -> new PutBack(FileNames.path(folder.path()), clock));
         this.selectedPath = selectedPath;
@@ -222,7 +223,8 @@ public final class FolderExport implements Transfer {
     }
 
     private Item itemOf(String name, ObjectStat object, Destination destination) {
-        return ExportedFile.invalidPathReason(name, object.size()).<Item>map(why -> new Skipped(name, Kind.BAD_NAME, why))
+        return ExportedFile.invalidPathReason(name, object.size())
+                .<Item>map(why -> new Skipped(name, Kind.BAD_NAME, why))
                 .orElseGet(() -> new ExportItem(this, name, object, destination));
     }
 

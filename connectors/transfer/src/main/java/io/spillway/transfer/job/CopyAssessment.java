@@ -60,7 +60,8 @@ public final class CopyAssessment {
             return job.problems() == 0
                     ? passed
                     : new Result.Failed(Plural.count(job.failedItems(), "item", "is", "are")
-                            + " missing or different" + (job.id().isEmpty() ? "" : "; see: spillway job findings " + job.id()));
+                            + " missing or different"
+                            + (job.id().isEmpty() ? "" : "; see: spillway job findings " + job.id()));
         }
         if (check.equals(CopyClaims.STORED_DATA)) {
             return storedData(job, ended);

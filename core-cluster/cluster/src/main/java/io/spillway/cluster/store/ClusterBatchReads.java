@@ -36,7 +36,8 @@ import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.encryption.ObjectEncryption;
 
 /** Looks up and reads many objects with a few queries. Whatever is unusual is left to the single read. */
-record ClusterBatchReads(ClusterReads store, LocalNode node, AccessCheck access, ObjectEncryption encryption) implements BatchReads {
+record ClusterBatchReads(ClusterReads store, LocalNode node, AccessCheck access,
+        ObjectEncryption encryption) implements BatchReads {
     /** Keeps an answer of inline bodies to a MiB. */
     private static final int ROWS_PER_QUERY = 64;
     private static final String LAST_CHARACTER = Character.toString(Character.MAX_CODE_POINT);

@@ -100,8 +100,8 @@ record ClusterBucketAsOf(ClusterReads store, ContainerName name, Instant moment)
             }
             // Encryption gives a version another ID, and the history then names that one.
         }
-        throw new ObjectStoreException.Damaged("the bytes of " + name.localName() + "/" + key + " as of " + moment
-                + " are missing", null);
+        throw new ObjectStoreException.OutsideHistory(
+                "the bytes that " + name.localName() + "/" + key + " had at " + moment + " no longer exist");
     }
 
     /** Reads the segments of Swift large objects as of the same moment. They are often in another bucket. */

@@ -67,7 +67,8 @@ public record BackupCatalog(ClusterBackups backups) {
         for (Map.Entry<ContainerRef, List<StoredBackups.Entry>> container : backups.containers().entrySet()) {
             if (!found.containsKey(container.getKey())) {
                 var _ = reader.readNewestUsable(container.getValue(), (file, _, _) -> names
-                        .readContainer(file, container.getKey()).ifPresent(name -> found.put(container.getKey(), name)));
+                        .readContainer(file, container.getKey())
+                        .ifPresent(name -> found.put(container.getKey(), name)));
             }
         }
         return found;

@@ -26,7 +26,8 @@ public final class CopyClaims {
             JobClaims.ENDED, SOURCE_NOT_EMPTY, COMPARED, ACL, ACL_UNKNOWN, EXTENDED_ATTRIBUTES, HARD_LINK,
             OWNER_NOT_SET);
 
-    public static final Check BACKUP_USABLE = Check.of("backup-usable", "the backup is the nearest one, and shows a single moment");
+    public static final Check BACKUP_USABLE = Check.of("backup-usable",
+            "the backup is the nearest one, and shows a single moment");
     public static final Claim EXPORTED_FROM_BACKUP = Claim.of("exported-from-backup", "the copy matches the backup",
             "the copy is incomplete", JobClaims.ENDED, BACKUP_USABLE, SOURCE_NOT_EMPTY, COMPARED, ACL, ACL_UNKNOWN,
             EXTENDED_ATTRIBUTES, HARD_LINK, OWNER_NOT_SET);

@@ -11,6 +11,7 @@ import java.util.Set;
 
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.PastVersions;
 import io.spillway.cluster.directory.PastVersions.Reach;
@@ -19,7 +20,6 @@ import io.spillway.cluster.directory.container.Ids;
 import io.spillway.cluster.directory.container.KeyRange;
 import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
-import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 
 /** Reads the whole versions that keys had at a moment. The check of the history's reach shares their transaction. */
 final class PastListing {
@@ -42,7 +42,7 @@ final class PastListing {
             return new Reach(Source.REPLICA, Instant.EPOCH, false);
         }
         return state.since().map(since -> new Reach(Source.HISTORY, since,
- HistoryClock.faults(file).stream().anyMatch(fault -> fault.makesTimeAmbiguous(moment))))
+                HistoryClock.faults(file).stream().anyMatch(fault -> fault.makesTimeAmbiguous(moment))))
                 .orElseGet(() -> state.versioned()
                         ? new Reach(Source.VERSIONS, Instant.ofEpochMilli(VersionGaps.endOfLastGap(file)), false)
                         : new Reach(Source.NONE, Instant.EPOCH, false));
