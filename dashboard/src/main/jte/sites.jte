@@ -50,18 +50,21 @@
 </div>
 @template.part.chart(chart = sites.lag())
 <section>
-<div class="title"><h2>Buckets</h2>@if(sites.isWriting())<button data-dialog="replicate">Add buckets</button>@endif</div>
+<div class="title"><h2>Buckets</h2>@if(sites.isWriting())<div><button data-dialog="limit">Limit bandwidth</button> <button data-dialog="order">Change order</button> <button data-dialog="replicate">Add buckets</button></div>@endif</div>
 @if(!sites.site().patterns().isEmpty())
 <p>Selected: <code>${String.join(", ", sites.site().patterns())}</code></p>
+@endif
+@if(sites.site().describeLimit().isPresent())
+<p>Bandwidth limit: <code>${sites.site().describeLimit().get()}</code></p>
 @endif
 @if(sites.site().buckets().isEmpty())
 <p>No bucket is replicated. Select some on the primary, or write <code>replicate: ${sites.site().name()}</code> at the top of their policy.</p>
 @else
 <table>
-<thead><tr><th scope="col">Bucket</th><th scope="col">State</th><th scope="col" class="n">Late objects</th></tr></thead>
+<thead><tr><th scope="col">Bucket</th><th scope="col">State</th><th scope="col">Order</th><th scope="col" class="n">Late objects</th></tr></thead>
 <tbody>
 @for(var bucket : sites.site().buckets())
-<tr><td><a href="/objects/${bucket.name()}">${bucket.name()}</a></td><td>${SitePages.describeReplicationState(bucket)}</td><td class="n">${Words.count(bucket.late())}</td></tr>
+<tr><td><a href="/objects/${bucket.name()}">${bucket.name()}</a></td><td>${SitePages.describeReplicationState(bucket)}</td><td>${bucket.describeOrder()}</td><td class="n">${Words.count(bucket.late())}</td></tr>
 @endfor
 </tbody>
 </table>
@@ -88,6 +91,16 @@
 </section>
 @endif
 </div>
+@template.part.operatorDialog(visit = visit, id = "order", title = "Order of writes", action = "/sites/order", label = "Change order", content = @`
+<p>In strict order, the secondary shows no write without the earlier ones. In an unordered bucket, later writes overtake slow or unreadable objects, so a failover can damage a backup repository.</p>
+<label>Bucket <input name="bucket" required></label>
+<label>Order <select name="order"><option value="strict">strict</option><option value="unordered">unordered</option></select></label>
+`)
+@template.part.operatorDialog(visit = visit, id = "limit", title = "Limit bandwidth", action = "/sites/limit", label = "Set limit", content = @`
+<p>Limits for time windows follow after commas. Leave the field empty for no limit.</p>
+<label class="full">Bandwidth <input name="bandwidth" value="${sites.site().bandwidth()}" placeholder="20MiB/s, 5MiB/s mon-fri 08:00-18:00"></label>
+<label>Time zone <input name="zone" value="${sites.site().zone()}" placeholder="UTC"></label>
+`)
 @template.part.operatorDialog(visit = visit, id = "replicate", title = "Replicate buckets", action = "/sites/buckets", label = "Start replication", content = @`
 <p>Existing objects are copied to ${sites.site().name()}, followed by every change, including deletions.</p>
 <label class="full">Bucket name or pattern <input name="pattern" required placeholder="raw-*"></label>

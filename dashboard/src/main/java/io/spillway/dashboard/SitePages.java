@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import gg.jte.generated.precompiled.JtesitesGenerated;
@@ -72,7 +74,7 @@ public class SitePages {
         PageAccess.currentVisit(request)
                 .execute(SiteCalls.add(form.getOrDefault("name", ""), form.getOrDefault("endpoint", "").strip(),
                         form.getOrDefault("token", "").strip(), form.getOrDefault("self", ""),
-                        form.containsKey("share"), pattern.isEmpty() ? List.of() : List.of(pattern)));
+                        form.containsKey("share"), pattern.isEmpty() ? List.of() : List.of(pattern), Map.of()));
         return Visit.reloadPage();
     }
 
@@ -83,6 +85,24 @@ public class SitePages {
         Visit visit = PageAccess.currentVisit(request);
         visit.execute(SiteCalls.replicate(Stream.concat(visit.call(SiteCalls.status()).patterns().stream(),
                 Stream.of(form.getOrDefault("pattern", "").strip())).distinct().toList()));
+        return Visit.reloadPage();
+    }
+
+    @Post("/order")
+    HttpResponse<String> changeOrder(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        PageAccess.currentVisit(request).execute(SiteCalls.replicate(
+                Map.of("unordered".equals(form.get("order")) ? "unordered" : "strict",
+                        List.of(form.getOrDefault("bucket", "").strip()))));
+        return Visit.reloadPage();
+    }
+
+    @Post("/limit")
+    HttpResponse<String> limitBandwidth(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        PageAccess.currentVisit(request).execute(SiteCalls.setRateLimit(Stream.of("bandwidth", "zone")
+                .collect(Collectors.toMap(name -> name,
+                        name -> Optional.ofNullable(form.get(name)).filter(text -> !text.isBlank()).orElse("none")))));
         return Visit.reloadPage();
     }
 
@@ -157,7 +177,7 @@ public class SitePages {
 
         public String headline() {
             return switch (site.role()) {
-                case WRITES -> "This site is the primary; site " + site.name() + " is the secondary.";
+                case WRITES -> "This site is the primary; " + site.describePeer() + " is the secondary.";
                 case HANDS_OVER -> "Failover to site " + site.name() + " is in progress.";
                 case RESTORED -> "This site was restored from a backup, and site " + site.name()
                         + " may have newer data.";
@@ -199,11 +219,7 @@ public class SitePages {
 
     /** Returns the label for a bucket's replication state. */
     public static String describeReplicationState(BucketAnswer bucket) {
-        return !bucket.whole()
-                ? "syncing"
-                : bucket.lagMillis() > 1000
-                        ? Words.duration(Duration.ofMillis(bucket.lagMillis())) + " behind"
-                        : "up to date";
+        return bucket.describeState(Words::duration);
     }
 
     public static long totalVerifiedSlots(ProofAnswer proof) {

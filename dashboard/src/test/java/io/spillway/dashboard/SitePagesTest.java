@@ -32,7 +32,7 @@ class SitePagesTest {
         for (long left : new long[]{0, 3}) {
             SiteAnswer site = new SiteAnswer(SiteAnswer.Role.WRITES, "paris", null, 2, List.of("*"), NOW, NOW,
                     List.of(), List.of(),
-                    List.of(), null, left, List.of(), null, null, null, null);
+                    List.of(), null, left, List.of(), null, null, null, null, null, null, null);
             String page = HostileNamesTest.page(out -> JtesitesGenerated.render(out, null, HostileNamesTest.VISIT,
                     new Sites(site, new SiteAnswer.SiteSettingsAnswer(false, List.of(), List.of(), null),
                             new SiteHistoryAnswer(List.of(), List.of(), List.of()),
@@ -59,6 +59,7 @@ class SitePagesTest {
 
     private static SiteAnswer site(Instant heard, List<String> excluded, String... losses) {
         return new SiteAnswer(SiteAnswer.Role.FOLLOWS, "paris", null, 1, List.of("*"), heard, NOW.minusSeconds(61),
-                List.of(), List.of(), List.of(), null, 0, null, excluded, List.of(losses), null, null);
+                List.of(), List.of(), List.of(), null, 0, null, excluded, List.of(losses), null, null, null, null,
+                null);
     }
 }

@@ -19,6 +19,7 @@ import io.spillway.replication.status.BucketProgress;
 import io.spillway.replication.status.Coverage;
 import io.spillway.replication.status.PairStatus;
 import io.spillway.replication.stream.AnnouncedCoverage;
+import io.spillway.replication.stream.BlockedBuckets;
 import io.spillway.replication.stream.Replicator;
 
 /** Puts together what {@code site status} shows. */
@@ -69,7 +70,9 @@ record PairStatusReader(SiteContext siteContext, SiteRoles roles, Replicator rep
         }
         Coverage coverage = assessor.coverage(site).orElseGet(() -> Coverage.EMPTY
                 .withRefused(site.role() == Role.FOLLOWS ? announced.refused() : List.of()));
+        Map<String, String> blocked = roles.blockedBuckets();
         if (site.role() == Role.FOLLOWS) {
+            Optional.of(BlockedBuckets.join(blocked)).filter(text -> !text.isEmpty()).ifPresent(troubles::add);
             coverage.problems().forEach(troubles::add);
         } else {
             kept.addAll(replicator.replicatedBuckets().deletedButRetained());
@@ -85,6 +88,6 @@ record PairStatusReader(SiteContext siteContext, SiteRoles roles, Replicator rep
                 troubles.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", troubles)),
                 coverage.refused(), coverage.excluded(),
                 site.role() == Role.FOLLOWS ? assessor.describeLosses(site, settings.differences()) : List.of(),
-                new PeerRootKeys(siteContext).list());
+                new PeerRootKeys(siteContext).list(), replicator.rules().current(), blocked);
     }
 }

@@ -36,7 +36,15 @@ record Promotions(SiteRoles roles, SiteAssessor assessor, SettingsSync settings,
         if (roles.isPeerReachable()) {
             assessor.requireNoLoss(before, differences, lost, accepted);
         }
-        roles.switchOver(terms, accepted);
+        try {
+            roles.switchOver(terms, accepted);
+        } catch (IOException e) {
+            if (roles.site().role() == Role.FOLLOWS && roles.isPeerReachable()) {
+                // The late objects that the switchover has waited for count as stuck by now, and are named.
+                assessor.requireNoStuckObjects(before, accepted);
+            }
+            throw e;
+        }
         return assess(before, differences, lost, accepted);
     }
 

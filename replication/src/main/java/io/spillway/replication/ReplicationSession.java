@@ -53,6 +53,7 @@ import io.spillway.replication.stream.ChangeSender;
 import io.spillway.replication.stream.FunctionSync;
 import io.spillway.replication.stream.PointerVerifier;
 import io.spillway.replication.stream.Replicator;
+import io.spillway.replication.stream.StoredRules;
 import io.spillway.replication.transport.BulkPollers;
 import io.spillway.replication.transport.BulkPolls;
 import io.spillway.replication.transport.LongPollLink;
@@ -238,6 +239,7 @@ final class ReplicationSession implements AutoCloseable {
                 replicator.resendLost();
                 roles.setRecoveryPoint(Instant.EPOCH);
             });
+            replicator.limit().setSwitchover(other.wish().isPresent());
             replicator.setPeerTargets(other.readable());
             lastBeat = now;
             if (switchoverCheck.allows(other.wish(), finding)
@@ -399,6 +401,7 @@ final class ReplicationSession implements AutoCloseable {
         sites.update(same -> same.buckets().equals(accounts.patterns()) && same.strict().equals(accounts.strict())
                 ? same
                 : same.withBuckets(accounts.patterns()).withStrictOrder(accounts.strict()));
+        replicator.rules().adopt(accounts.rules());
         rootKeys.remember(accounts.rootKey());
         Response adopted = receiver.receive(accounts).withRootKey(rootKeys.own());
         if (accounts.identities().isPresent()) {
@@ -476,6 +479,15 @@ final class ReplicationSession implements AutoCloseable {
         replicator.replicatedBuckets().replicate(roles.site().withBuckets(patterns).withStrictOrder(strict), again,
                 concerned);
         return roles.site();
+    }
+
+    /** Returns the rules for a change, which only the primary may make. */
+    StoredRules rulesToChange() throws IOException {
+        Site site = roles.site();
+        if (site.role() != Role.WRITES) {
+            throw new IOException("only the primary can change how it replicates; see spillway site status");
+        }
+        return replicator.rules();
     }
 
     List<String> bucketsDroppedBy(List<String> patterns) throws IOException {

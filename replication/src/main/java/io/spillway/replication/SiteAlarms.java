@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.cluster.api.alarm.AlarmKind;
@@ -19,6 +20,7 @@ import io.spillway.replication.settings.SettingsSync;
 import io.spillway.replication.site.AlarmSink;
 import io.spillway.replication.site.Intervals;
 import io.spillway.replication.site.SiteContext;
+import io.spillway.replication.stream.BlockedBuckets;
 import io.spillway.replication.stream.Replicator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +31,8 @@ final class SiteAlarms {
 
     /** Releasing change logs is not urgent, and may need calls to the peer. */
     private static final Duration CLEANUP_INTERVAL = Duration.ofMinutes(1);
+    /** A read that fails while a node restarts succeeds again within this time. */
+    private static final Duration BLOCKED_GRACE = Duration.ofSeconds(5);
 
     private final SiteContext siteContext;
     private final AlarmSink alarms;
@@ -90,6 +94,7 @@ final class SiteAlarms {
         checkTargets(site);
         checkFunctions(site);
         checkLeftBehind(site);
+        checkBlockedBuckets(site);
         checkRefusedBuckets(site, rpoCutoff);
         settings.problem().ifPresentOrElse(problem -> alarms.raise(settingsSubject(site), problem),
                 () -> alarms.clear(settingsSubject(site)));
@@ -121,6 +126,15 @@ final class SiteAlarms {
                             + " them and the reasons");
         } else {
             alarms.clear(lateObjectsSubject(site));
+        }
+    }
+
+    private void checkBlockedBuckets(Site site) {
+        Map<String, String> blocked = replicator.blocked().describe(BLOCKED_GRACE);
+        if (blocked.isEmpty()) {
+            alarms.clear(blockedSubject(site));
+        } else {
+            alarms.raise(blockedSubject(site), BlockedBuckets.join(blocked));
         }
     }
 
@@ -189,6 +203,7 @@ final class SiteAlarms {
     void clear(Site site) {
         alarms.clear(subject(site));
         alarms.clear(restoredSubject(site));
+        alarms.clear(blockedSubject(site));
         alarms.clear(lateObjectsSubject(site));
         alarms.clear(bucketsSubject(site));
         alarms.clear(leftBehindSubject(site));
@@ -208,6 +223,10 @@ final class SiteAlarms {
 
     private static AlarmSubject lateObjectsSubject(Site site) {
         return AlarmKind.SITE_LATE_OBJECTS.of(site.name());
+    }
+
+    private static AlarmSubject blockedSubject(Site site) {
+        return AlarmKind.SITE_BLOCKED.of(site.name());
     }
 
     private static AlarmSubject bucketsSubject(Site site) {

@@ -30,6 +30,7 @@ import io.spillway.replication.status.DrillReport;
 import io.spillway.replication.status.SettingDifference;
 import io.spillway.replication.status.VerificationReport;
 import io.spillway.replication.stream.AnnouncedCoverage;
+import io.spillway.replication.stream.BlockedBuckets;
 import io.spillway.replication.stream.ChangeSender;
 import io.spillway.replication.stream.Replicator;
 
@@ -99,9 +100,11 @@ final class SiteAssessor {
         }
         // The recovery point reaches the secondary a heartbeat after the last object.
         awaitBriefly(this::isCurrent);
-        return assessment.examined(SiteClaims.CURRENT, 1, roles.divergence().stream().toList()).require(
-                SiteClaims.CURRENT, isCurrent(),
-                "the secondary is further behind than site.rpo allows; spillway site status shows why");
+        return assessment.examined(SiteClaims.CURRENT, 1, Stream.concat(roles.divergence().stream(),
+                Stream.of(BlockedBuckets.join(roles.blockedBuckets())).filter(text -> !text.isEmpty())).toList())
+                .require(
+                        SiteClaims.CURRENT, isCurrent(),
+                        "the secondary is further behind than site.rpo allows; spillway site status shows why");
     }
 
     /** An object that could not be read is a problem of its bucket. Clients may have written during the drill. */
@@ -209,7 +212,10 @@ final class SiteAssessor {
                                 + " objects, and is read-only until site " + before.name() + " completes it");
                     }
                     if (state.late() > 0) {
-                        late.add(describeLate(bucket.name().value(), state.late()));
+                        late.add(describeLate(bucket.name().value(), state.late())
+                                + stream.lateSlots(bucket.ref(), Optional.empty(), 1).stream()
+                                        .map(first -> ", first of all " + first.key() + ": " + first.reason())
+                                        .collect(Collectors.joining()));
                     }
                 }
             } catch (ObjectStoreException e) {
@@ -263,6 +269,13 @@ final class SiteAssessor {
         List<String> losses = findLosses(site, differences, lost, accepted);
         if (!losses.isEmpty()) {
             throw new IOException(REFUSAL + String.join("\n", losses));
+        }
+    }
+
+    /** Fails with the names of the late objects that have kept a planned failover from finishing. */
+    void requireNoStuckObjects(Site site, List<String> accepted) throws IOException {
+        if (hasStuckObjects()) {
+            requireNoLoss(site, List.of(), List.of(), accepted);
         }
     }
 

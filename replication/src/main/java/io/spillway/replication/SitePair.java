@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.account.Secret;
@@ -42,10 +43,12 @@ import io.spillway.replication.status.Assessed;
 import io.spillway.replication.status.DrillReport;
 import io.spillway.replication.status.PairStatus;
 import io.spillway.replication.status.ReplicationLag;
+import io.spillway.replication.status.ReplicationRules;
 import io.spillway.replication.status.SettingsStatus;
 import io.spillway.replication.status.VerificationReport;
 import io.spillway.replication.stream.ChangeSender;
 import io.spillway.replication.stream.SharedPacks;
+import io.spillway.replication.stream.StoredRules;
 import io.spillway.replication.transport.LeaderForwarder;
 import io.spillway.replication.transport.PairKey;
 import io.spillway.replication.transport.PairKey.SealException;
@@ -235,7 +238,7 @@ public final class SitePair implements AutoCloseable {
     }
 
     public Site add(String name, List<URI> endpoints, String token, String self) throws IOException {
-        return add(name, endpoints, token, self, List.of());
+        return add(name, endpoints, token, self, List.of(), ReplicationRules.DEFAULT);
     }
 
     /**
@@ -246,9 +249,10 @@ public final class SitePair implements AutoCloseable {
      * @param patterns the buckets to replicate; if empty, none of the default namespace and all of any other
      * @throws IOException if it cannot be reached, or does not know the token
      */
-    public synchronized Site add(String name, List<URI> endpoints, String token, String self, List<String> patterns)
-            throws IOException {
+    public synchronized Site add(String name, List<URI> endpoints, String token, String self, List<String> patterns,
+            ReplicationRules rules) throws IOException {
         requireUnpaired();
+        new StoredRules(siteContext).requireStorable(rules);
         Pairing pairing = new Pairing();
         Invitation former = invitation;
         // Accept the token locally too, to detect an endpoint that points to this site.
@@ -261,6 +265,7 @@ public final class SitePair implements AutoCloseable {
                                     pairing.key())))),
                     Pairing.Greeting.class);
             forgetFormerPeer();
+            new StoredRules(siteContext).change(_ -> rules);
             sites.put(new Site(name, theirs.id(), endpoints, pairing.secretWith(theirs.key()), Role.WRITES,
                     1)
                     .withBuckets(patterns.isEmpty() && !siteContext.namespace().isDefault() ? List.of("*") : patterns));
@@ -279,14 +284,28 @@ public final class SitePair implements AutoCloseable {
     /**
      * Sets which buckets are replicated. The peer keeps its replicas of other buckets unchanged.
      *
-     * @param strict buckets whose changes must stay in order, as in a backup repository whose small files point to
-     *     large ones. There, one object that cannot be sent blocks all later ones.
+     * @param strict patterns of the buckets that a release below format level 27 keeps in order, should it become the
+     *     primary. This release orders all buckets that {@link #changeOrder} has not let off.
      * @param again buckets to resume that were excluded by {@link #stopReplicating}, or from which objects expired
      *     because the peer has them. Patterns never match those, because resuming makes the peer delete what is missing
      *     here.
      */
     public Site replicate(List<String> patterns, List<String> strict, List<String> again) throws IOException {
         return requireSession().replicate(patterns, strict, again, _ -> true);
+    }
+
+    public ReplicationRules rules() {
+        return new StoredRules(siteContext).current();
+    }
+
+    /** Orders the buckets that match a pattern, and lets later writes overtake earlier ones in the named buckets. */
+    public void changeOrder(List<String> strict, List<String> unordered) throws IOException {
+        requireSession().rulesToChange().changeOrder(strict, unordered);
+    }
+
+    /** Changes the rules. They apply at once, also to transfers that are under way. */
+    public void changeRules(UnaryOperator<ReplicationRules> change) throws IOException {
+        requireSession().rulesToChange().change(change);
     }
 
     /** Returns the buckets that would stop replicating if {@link #replicate} were given these patterns. */
@@ -478,7 +497,7 @@ public final class SitePair implements AutoCloseable {
         return Optional.ofNullable(session).map(ReplicationSession::status)
                 .or(() -> sites.find().map(site -> new PairStatus(site, Optional.empty(), site.complete(), Map.of(),
                         List.of(), List.of(), Optional.of(LEADER_CHANGED_MESSAGE), List.of(), List.of(), List.of(),
-                        new PeerRootKeys(siteContext).list())));
+                        new PeerRootKeys(siteContext).list(), rules(), Map.of())));
     }
 
     /** Returns why the primary may lack what this site's replica of a bucket holds. */

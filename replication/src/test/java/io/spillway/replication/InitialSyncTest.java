@@ -54,7 +54,7 @@ class InitialSyncTest extends TwoSites {
     private Section next(Standing there) throws Exception {
         return a.node().directory().stream()
                 .nextSection(bucket, new Section.Ask(Section.SITE_FOLLOWER, there, List.of(), Map.of(),
-                        Map.of(), SECTION_BYTES, 0, Optional.of(true)))
+                        Map.of(), SECTION_BYTES, 0, Optional.of(true), Optional.empty(), Optional.empty()))
                 .orElseThrow();
     }
 
@@ -67,7 +67,7 @@ class InitialSyncTest extends TwoSites {
      *
      * @return for each burst, whether its last object had arrived with the following section
      */
-    private List<Boolean> syncUnderAppends(List<String> strict, int mostBursts) throws Exception {
+    private List<Boolean> syncUnderAppends(int mostBursts) throws Exception {
         int size = 8_000;
         int inSection = b.node().directory().stream().sectionBytes() / (size + 1_000);
         List<Boolean> arrived = new CopyOnWriteArrayList<>();
@@ -88,8 +88,7 @@ class InitialSyncTest extends TwoSites {
             }
             return answer;
         });
-        a.pairWith(b);
-        a.pair().replicate(List.of("*"), strict, List.of());
+        a.pairWith(b, "*");
         SiteOnDisk.await("the initial sync", () -> holds(b, key(0)) && isWhole());
         SiteOnDisk.awaitEqual(a, b, BUCKET);
         return arrived;
@@ -101,18 +100,13 @@ class InitialSyncTest extends TwoSites {
 
     @Test
     void itEndsWhileNewKeysTakeMoreThanHalfOfTheLink() throws Exception {
-        assertThat(syncUnderAppends(List.of(), 20)).hasSizeBetween(1, 19);
-    }
-
-    @Test
-    void aStrictBucketGetsEveryWriteInItsTurn() throws Exception {
-        assertThat(syncUnderAppends(List.of("*"), 2)).containsExactly(true, true);
+        assertThat(syncUnderAppends(20)).hasSizeBetween(1, 19);
     }
 
     @Test
     void aSiteAtLevel24GetsEveryWriteInItsTurn() throws Exception {
         useLevel24AtB();
-        assertThat(syncUnderAppends(List.of(), 2)).containsExactly(true, true);
+        assertThat(syncUnderAppends(2)).containsExactly(true, true);
     }
 
     @Test

@@ -218,7 +218,7 @@ class LostSiteTest extends TwoSites {
         a.pairWith(b, "none");
         a.pair().replicate(List.of("*"), List.of("*"), List.of());
         await("all waits for it",
-                () -> a.pair().status().orElseThrow().problem().orElse("").contains("replicated in strict order"));
+                () -> a.pair().status().orElseThrow().problem().orElse("").contains("is blocked by bad"));
         b.cutOff();
         b.pair().promote(true, List.of());
         assertThat(b.pair().status().orElseThrow().problem().orElse("")).contains(
@@ -244,7 +244,7 @@ class LostSiteTest extends TwoSites {
         byte[] damaged = sound.clone();
         damaged[50_000] ^= 1;
         Files.write(chunk, damaged);
-        a.pairWith(b, "*");
+        pairUnordered();
         await("the bad one is named", () -> late(b).equals(List.of("bad")));
         b.cutOff();
         b.pair().promote(true, List.of());

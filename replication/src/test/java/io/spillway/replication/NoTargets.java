@@ -1,10 +1,12 @@
 package io.spillway.replication;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
 
 import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.AccountName;
@@ -12,6 +14,7 @@ import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.keys.AccountKeys;
 import io.spillway.keys.SiteKeyExchange;
 import io.spillway.replication.site.LocalTargets;
+
 /** A site without targets, which has keys only for server-side encryption. */
 record NoTargets(AccountKeys accountKeys) implements LocalTargets {
     @Override
@@ -58,5 +61,10 @@ record NoTargets(AccountKeys accountKeys) implements LocalTargets {
     public Set<String> shred(AccountName account) throws IOException {
         boolean _ = accountKeys.destroy(account);
         return accountKeys.destroyedIdsOf(account);
+    }
+
+    @Override
+    public ToDoubleFunction<Instant> parseBandwidth(Map<String, String> settings) {
+        throw new UnsupportedOperationException("the appliance's tests cover bandwidth limits");
     }
 }

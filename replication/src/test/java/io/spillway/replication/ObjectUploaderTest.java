@@ -210,7 +210,7 @@ class ObjectUploaderTest extends TwoSites {
         return a.node().directory().stream().nextSection(bucket(), new Section.Ask(Section.SITE_FOLLOWER,
                 b.node().directory().stream().replicationState(bucket()), List.of(), Map.of(), Map.of(), MIB,
                 Long.MAX_VALUE,
-                Optional.empty()))
+                Optional.empty(), Optional.empty(), Optional.empty()))
                 .orElseThrow();
     }
 

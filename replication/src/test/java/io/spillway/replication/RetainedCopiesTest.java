@@ -321,7 +321,7 @@ class RetainedCopiesTest extends TwoSites {
         Standing standing = there.replicationState(bucket(b));
         Section late = new Section(standing.epochs(), standing.position(), standing.position() + 1, Instant.now(),
                 Optional.empty(), Optional.empty(), List.of(new Item.Gone(new ObjectKey("small"), VersionId.NULL)),
-                Optional.empty(), Optional.empty(), Optional.empty());
+                Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
         part();
         List<String> copy = b.contents(BUCKET);
 

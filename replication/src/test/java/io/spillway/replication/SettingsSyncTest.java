@@ -172,6 +172,7 @@ class SettingsSyncTest extends TwoSites {
     @Test
     void readingAnOlderVersionDoesNotGiveUpTheOneThatIsLate() throws Exception {
         pair();
+        a.pair().changeOrder(List.of(), List.of(BUCKET));
         b.cutOff();
         a.put(BUCKET, KEY.value(), bytes(100_000, 1));
         Path chunk = chunkOf(a);

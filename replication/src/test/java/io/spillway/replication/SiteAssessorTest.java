@@ -99,7 +99,7 @@ class SiteAssessorTest extends TwoSites {
         a.put(BUCKET, "bad", bytes(100_000, 1));
         Path chunk = chunkOf(a);
         Files.write(chunk, new byte[(int) Files.size(chunk)]);
-        a.pairWith(b, "*");
+        pairUnordered();
         await("the object is late", () -> late(b).equals(List.of("bad")));
         b.skip(Duration.ofMinutes(2));
         await("b hears a again", () -> b.pair().status().orElseThrow().heard().orElseThrow()

@@ -111,7 +111,7 @@ class SiteFaultIsolationTest extends TwoSites {
                 Envelope.replace(ObjectAttributes.NONE, Optional.of(envelope)), List.of(),
                 new StoragePolicyName("single"), List.of()),
                 WriteCondition.ALWAYS, new SiteOnDisk.Bytes(new byte[1]));
-        a.pairWith(b, "*");
+        pairUnordered();
         SiteOnDisk.await("the late object", () -> late(a).contains("k"));
         b.cutOff();
         b.pair().promote(true, List.of());

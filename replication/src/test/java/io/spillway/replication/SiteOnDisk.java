@@ -246,11 +246,6 @@ final class SiteOnDisk implements AutoCloseable {
         public boolean isSelected(String site, AccountName account, ContainerName bucket) {
             return choice.isSelected(site, account, bucket);
         }
-
-        @Override
-        public boolean isStrict(String site, AccountName account, ContainerName bucket) {
-            return choice.isStrict(site, account, bucket);
-        }
     }
 
     private final class AlarmMap implements AlarmSink {

@@ -26,7 +26,6 @@ import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.RemoteChunks;
-import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -37,7 +36,6 @@ import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.replication.protocol.Message;
-import io.spillway.replication.site.BucketSelector;
 import io.spillway.replication.site.Intervals;
 import io.spillway.replication.status.BucketProgress;
 import io.spillway.replication.status.PairStatus;
@@ -47,7 +45,6 @@ import io.spillway.replication.stream.PointerVerifier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.spillway.replication.SiteOnDisk.await;
 import static io.spillway.replication.SiteOnDisk.awaitEqual;
@@ -223,7 +220,7 @@ class SitePairTest extends TwoSites {
         byte[] damaged = sound.clone();
         damaged[50_000] ^= 1;
         Files.write(chunk, damaged);
-        a.pairWith(b, "*");
+        pairUnordered();
         a.put(BUCKET, "good", bytes(100_000, 2));
         await("the good one is there", () -> holds(b, "good"));
         await("the bad one is named", () -> List.of(a, b).stream().allMatch(
@@ -236,48 +233,6 @@ class SitePairTest extends TwoSites {
         Files.write(chunk, sound);
         awaitEqual(a, b, BUCKET);
         await("nothing is late", () -> late(a).isEmpty() && late(b).isEmpty());
-    }
-
-    /** A backup's small files point to large ones. */
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void whereOrderIsStrictNothingPassesAnObjectThatCannotBeSent(boolean byPolicy) throws Exception {
-        a.create(BUCKET);
-        a.put(BUCKET, "first", bytes(10, 1));
-        a.pairWith(b, "*");
-        if (byPolicy) {
-            a.choose(new BucketSelector() {
-                @Override
-                public boolean isSelected(String site, AccountName account, ContainerName bucket) {
-                    return false;
-                }
-
-                @Override
-                public boolean isStrict(String site, AccountName account, ContainerName bucket) {
-                    return site.equals("b") && bucket.value().equals(BUCKET);
-                }
-            });
-        } else {
-            a.pair().replicate(List.of("*"), List.of("pho*"), List.of());
-        }
-        awaitEqual(a, b, BUCKET);
-        b.cutOff();
-        a.put(BUCKET, "large", bytes(100_000, 1));
-        Path chunk = chunkOf(a);
-        byte[] sound = Files.readAllBytes(chunk);
-        byte[] damaged = sound.clone();
-        damaged[50_000] ^= 1;
-        Files.write(chunk, damaged);
-        a.put(BUCKET, "points to it", bytes(10, 2));
-        b.fail(SiteOnDisk.Fault.NONE);
-        await("a says what all waits for", () -> a.pair().status().orElseThrow().problem().orElse("")
-                .contains("is blocked by large"));
-        assertThat(holds(b, "points to it")).isFalse();
-        await("b would do the same, unless that is for its own policies",
-                () -> byPolicy || b.pair().site().orElseThrow().strict().equals(List.of("pho*")));
-
-        Files.write(chunk, sound);
-        awaitEqual(a, b, BUCKET);
     }
 
     @Test

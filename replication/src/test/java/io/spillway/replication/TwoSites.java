@@ -25,6 +25,7 @@ import io.spillway.cluster.api.transition.Expiry.Expired;
 import io.spillway.cluster.directory.namespace.NamespaceRestore;
 import io.spillway.replication.protocol.DivergenceQuery;
 import io.spillway.replication.status.LateObject;
+import io.spillway.replication.status.ReplicationRules;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,10 +62,20 @@ abstract class TwoSites {
     }
 
     void useLevel24AtB() throws Exception {
+        useLevelAtB(FormatLevel.V24);
+    }
+
+    /** Pairs the sites, and lets the bucket's later writes pass objects that cannot be sent. */
+    void pairUnordered() throws Exception {
+        a.pair().add("b", List.of(b.endpoint()), b.pair().invite(Optional.empty()), "a", List.of("*"),
+                ReplicationRules.DEFAULT.withUnordered(List.of(BUCKET)));
+    }
+
+    void useLevelAtB(FormatLevel level) throws Exception {
         b.close();
         try (NamespaceRestore older = NamespaceRestore
                 .open(Files.createDirectories(folder.resolve("older/directory")).resolve("directory.db"))) {
-            older.raiseLevel(FormatLevel.V24);
+            older.raiseLevel(level);
             older.commit(0);
         }
         b = site("older");

@@ -128,7 +128,7 @@ final class Administration implements AutoCloseable {
     /** Adds a secondary site and replicates all buckets to it. */
     void addSite(String name, URI endpoint, String invitation, String self)
             throws UnreachableException, RefusedException {
-        client.execute(SiteCalls.add(name, endpoint.toString(), invitation, self, false, List.of()));
+        client.execute(SiteCalls.add(name, endpoint.toString(), invitation, self, false, List.of(), Map.of()));
         client.execute(SiteCalls.replicate(List.of("*")));
     }
 

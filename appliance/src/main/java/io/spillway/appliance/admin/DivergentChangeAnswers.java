@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 import io.spillway.admin.LeftBehindAnswer;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /** Presents divergent metadata changes in the left-behind list, where they follow the objects. */
 final class DivergentChangeAnswers {
     private static final String CURSOR_PREFIX = "changes/";
+    private static final Set<DivergentChange.Kind> DELETES = Set.of(DivergentChange.Kind.MARKER,
+            DivergentChange.Kind.DELETE);
 
     private DivergentChangeAnswers() {}
 
@@ -45,11 +48,14 @@ final class DivergentChangeAnswers {
                 formatCursor(page.next()), objects.unheard());
     }
 
-    static LeftBehindAnswer.Decided append(LeftBehindAnswer.Decided objects, DivergentChanges.Resolved changes) {
+    /** @param skipsDeletes whether the request takes changes in bulk, which repeats no delete */
+    static LeftBehindAnswer.Decided append(LeftBehindAnswer.Decided objects, DivergentChanges.Resolved changes,
+            boolean skipsDeletes) {
         List<LeftBehindAnswer.Kept> kept = new ArrayList<>(objects.kept());
         for (DivergentChanges.Conflict conflict : changes.conflicts()) {
             LeftBehindAnswer.Left left = toAnswer(conflict.entry());
-            kept.add(new LeftBehindAnswer.Kept(left.bucket(), left.key(), left.version(), conflict.reason()));
+            kept.add(new LeftBehindAnswer.Kept(left.bucket(), left.key(), left.version(), conflict.reason(),
+                    skipsDeletes && DELETES.contains(conflict.entry().change().kind())));
         }
         return new LeftBehindAnswer.Decided(objects.objects() + changes.done(), objects.bytes(), kept,
                 formatCursor(changes.next()), null);

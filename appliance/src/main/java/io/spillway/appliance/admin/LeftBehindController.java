@@ -89,7 +89,7 @@ public class LeftBehindController {
         return assess(chosen,
                 as.isPresent()
                         ? toAnswer(withDivergentWrites(objects))
-                        : resolveDivergence(chosen, objects, DivergentChanges::recover));
+                        : resolveDivergence(chosen, objects, DivergentChanges::recover, chosen.key() == null));
     }
 
     /** Permanently deletes a page of unreplicated writes. */
@@ -101,7 +101,7 @@ public class LeftBehindController {
                     "\"as\" applies to take only; select an object with \"key\"");
         }
         return assess(chosen, resolveDivergence(chosen, left -> left.drop(toQuery(chosen), parseCursor(chosen.from())),
-                DivergentChanges::drop));
+                DivergentChanges::drop, /* skipsDeletes= */ false));
     }
 
     /** Adds the verdict to the last page. */
@@ -109,14 +109,17 @@ public class LeftBehindController {
         if (page.next() != null) {
             return page;
         }
-        long skipped = page.kept().size() + Objects.requireNonNullElse(chosen.skipped(), 0L);
+        long selected = page.kept().stream().filter(LeftBehindAnswer.Kept::wasSelected).count();
+        long skipped = selected + Objects.requireNonNullElse(chosen.skipped(), 0L);
         long matched = skipped + page.objects() + Objects.requireNonNullElse(chosen.resolved(), 0L);
         List<ContainerName> unreported = chosen.key() == null
                 ? withDivergentWrites(left -> left.unreportedBuckets(toQuery(chosen)))
                 : List.of();
         Assessment assessment = SiteClaims.DIVERGENCE_RESOLVED.assess(Instant.now())
                 .require(SiteClaims.ANY_WRITE, matched > 0,
-                        "no such object was left behind (--as skips metadata changes); see: spillway site divergent list")
+                        page.kept().isEmpty()
+                                ? "no such object was left behind (--as skips metadata changes); see: spillway site divergent list"
+                                : "only deletes were left behind; take each by its key, or drop them")
                 .require(SiteClaims.NONE_SKIPPED, skipped == 0, "%,d of %,d were skipped".formatted(skipped, matched))
                 .examined(SiteClaims.ALL_REPORTED, 1, unreported.stream().map(
                         bucket -> "the former primary has not yet reported its unreplicated writes in bucket " + bucket)
@@ -130,7 +133,8 @@ public class LeftBehindController {
                 throws IOException, ObjectStoreException;
     }
 
-    private LeftBehindAnswer.Decided resolveDivergence(Chosen chosen, Work<PageResult> ofObjects, Resolution ofChanges)
+    private LeftBehindAnswer.Decided resolveDivergence(Chosen chosen, Work<PageResult> ofObjects, Resolution ofChanges,
+            boolean skipsDeletes)
             throws TierException {
         Optional<Cursor> cursor = DivergentChangeAnswers.parseCursor(chosen.from());
         var objects = cursor.isPresent()
@@ -140,7 +144,8 @@ public class LeftBehindController {
                 ? objects
                 : DivergentChangeAnswers.append(objects,
                         withDivergentWrites(left -> ofChanges.resolve(left.changes(), toQuery(chosen),
-                                cursor.orElse(Cursor.START))));
+                                cursor.orElse(Cursor.START))),
+                        skipsDeletes);
     }
 
     /**
@@ -186,7 +191,8 @@ public class LeftBehindController {
         return new LeftBehindAnswer.Decided(decided.done().size(),
                 decided.done().stream().mapToLong(DivergentVersion::bytes).sum(),
                 decided.kept().stream().map(kept -> new LeftBehindAnswer.Kept(kept.object().bucket().value(),
-                        kept.object().key().value(), kept.object().version().value(), kept.reason())).toList(),
+                        kept.object().key().value(), kept.object().version().value(), kept.reason(),
+                        /* delete= */ false)).toList(),
                 formatCursor(decided.next()), null);
     }
 

@@ -2,6 +2,7 @@ package io.spillway.appliance.admin;
 
 import java.io.IOException;
 import java.net.URI;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,10 +34,12 @@ import io.spillway.admin.SiteAnswer.ProvenAnswer;
 import io.spillway.admin.SiteHistoryAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
+import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.verdict.Assessment;
 import io.spillway.cluster.api.verdict.Claim;
 import io.spillway.cluster.api.verdict.SiteClaims;
+import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.replication.SitePair;
 import io.spillway.replication.SitePairs;
@@ -44,8 +47,10 @@ import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.DrillReport;
 import io.spillway.replication.status.PairStatus;
 import io.spillway.replication.status.ReplicationLag;
+import io.spillway.replication.status.ReplicationRules;
 import io.spillway.replication.status.VerificationReport;
 import io.spillway.tiering.TierException;
+import io.spillway.tiering.targets.TargetRateLimit;
 import org.jspecify.annotations.Nullable;
 
 /** Manages site replication and failover. */
@@ -72,7 +77,8 @@ public class SiteController {
         return pair().flatMap(SitePair::status).map(status -> toAnswer(status, left, assessment))
                 .orElse(new SiteAnswer(SiteAnswer.Role.ALONE, null, null, 0, List.of(), null, null, List.of(),
                         List.of(),
-                        List.of(), null, 0, List.of(), List.of(), List.of(), List.of(), assessment));
+                        List.of(), null, 0, List.of(), List.of(), List.of(), List.of(), assessment, List.of(), null,
+                        null));
     }
 
     /** Creates an invitation with which another site adds this one as its secondary. */
@@ -92,7 +98,8 @@ public class SiteController {
         String self = Parameter.read(SiteController::validateSiteName,
                 Optional.ofNullable(site.self()).orElse("primary"));
         List<String> patterns = parseBucketPatterns("--buckets", site.patterns());
-        withPair(pair -> pair.add(name, endpoints, token, self, patterns));
+        var rules = ReplicationRules.DEFAULT.withLimit(new Limit(site.bandwidth(), site.zone()).applyTo(Map.of()));
+        withPair(pair -> pair.add(name, endpoints, token, self, patterns, rules));
         if (Boolean.TRUE.equals(site.shareCredentials())) {
             try {
                 pair().orElseThrow().shareCredentials(true);
@@ -142,16 +149,42 @@ public class SiteController {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
                     "give either patterns, which replaces the selection, or add, which extends it");
         }
-        if (buckets.patterns() == null) {
-            withPair(pair -> {
-                Site now = pair.site().orElseThrow(() -> new IllegalStateException("there is no other site"));
-                return pair.replicate(Stream.concat(now.buckets().stream(), added.stream()).distinct().toList(),
-                        buckets.strict() == null ? now.strict() : strict, again);
-            });
-        } else {
-            List<String> patterns = parseBucketPatterns("--buckets", buckets.patterns());
-            withPair(pair -> pair.replicate(patterns, strict, again));
-        }
+        List<String> patterns = parseBucketPatterns("--buckets", buckets.patterns());
+        List<String> unordered = parseBucketNames(buckets.unordered());
+        withPair(pair -> {
+            Site now = pair.site().orElseThrow(() -> new IllegalStateException("there is no other site"));
+            if (now.role() == SealedSite.Role.WRITES) {
+                pair.changeOrder(strict, unordered);
+            }
+            return pair.replicate(
+                    buckets.patterns() == null
+                            ? Stream.concat(now.buckets().stream(), added.stream()).distinct().toList()
+                            : patterns,
+                    buckets.strict() == null ? now.strict() : strict, again);
+        });
+        return status();
+    }
+
+    private static List<String> parseBucketNames(@Nullable List<String> texts) {
+        return Optional.ofNullable(texts).orElse(List.of()).stream().map(RequestNamespace::qualify)
+                .map(text -> Parameter.read(name -> {
+                    if (name.contains("*")) {
+                        throw new IllegalArgumentException(
+                                "--unordered takes no pattern; give it once for each bucket, with its name");
+                    }
+                    return new ContainerName(name).localName();
+                }, text)).toList();
+    }
+
+    /** Limits the bandwidth of replication. */
+    @Post("/v1/site/limit")
+    @Needs(Role.OPERATOR)
+    SiteAnswer limit(@Body Limit limit) throws TierException {
+        Map<String, String> settings = limit.applyTo(withPair(SitePair::rules).limit());
+        withPair(pair -> {
+            pair.changeRules(rules -> rules.withLimit(settings));
+            return true;
+        });
         return status();
     }
 
@@ -160,6 +193,7 @@ public class SiteController {
     @Needs(Role.OPERATOR)
     EndingAnswer check(@Body Replicated buckets) throws TierException {
         List<String> _ = parseBucketPatterns("--strict", buckets.strict());
+        List<String> _ = parseBucketNames(buckets.unordered());
         List<String> patterns = parseBucketPatterns("--buckets", buckets.patterns());
         return new EndingAnswer(withPair(pair -> pair.bucketsDroppedBy(patterns)));
     }
@@ -318,10 +352,13 @@ public class SiteController {
                                 bucket.getValue().lateObjects().stream()
                                         .map(late -> new LateAnswer(late.key(), late.version(), late.reason(),
                                                 late.since()))
-                                        .toList()))
+                                        .toList(),
+                                status.rules().isOrdered(new ContainerName(bucket.getKey())),
+                                status.blocked().get(bucket.getKey())))
                         .toList(),
                 status.alone(), status.kept(), status.problem().orElse(null), left, status.refused(), status.excluded(),
-                status.losses(), status.peerRootKeys(), assessment);
+                status.losses(), status.peerRootKeys(), assessment, status.rules().unordered(),
+                status.rules().limit().get("bandwidth"), status.rules().limit().get("zone"));
     }
 
     /** @param token the token that the peer must present; generated if omitted */
@@ -341,10 +378,12 @@ public class SiteController {
      * @param self its name for this site; by default {@code primary}
      * @param shareCredentials whether it receives target credentials; by default false
      * @param patterns the buckets to replicate; by default none of the default namespace, and all of any other
+     * @param bandwidth as in {@link Limit}, like {@code zone}
      */
     @Serdeable
     record NewSite(@Nullable String name, @Nullable String endpoint, @Nullable String token, @Nullable String self,
-            @Nullable Boolean shareCredentials, @Nullable List<String> patterns) {
+            @Nullable Boolean shareCredentials, @Nullable List<String> patterns, @Nullable String bandwidth,
+            @Nullable String zone) {
         @Override
         public String toString() {
             return "site " + name;
@@ -359,12 +398,27 @@ public class SiteController {
      * The selection of replicated buckets.
      *
      * @param patterns bucket name patterns, with * as a wildcard; unchanged if omitted
-     * @param strict patterns of buckets replicated in strict order; unchanged if both are omitted
+     * @param strict patterns of unordered buckets that are to be replicated in order again
      * @param again excluded buckets to replicate again
+     * @param unordered names of further buckets whose later writes may overtake earlier ones
      */
     @Serdeable
     record Replicated(@Nullable List<String> patterns, @Nullable List<String> strict,
-            @Nullable List<String> again, @Nullable List<String> add) {}
+            @Nullable List<String> again, @Nullable List<String> add, @Nullable List<String> unordered) {}
+
+    /**
+     * The limit for replication: a {@code bandwidth} such as {@code 20MiB/s, 5MiB/s mon-fri 08:00-18:00}, with the
+     * {@code zone} of its hours. What is left out stays; the word none lifts it.
+     */
+    @Serdeable
+    record Limit(@Nullable String bandwidth, @Nullable String zone) {
+        private Map<String, String> applyTo(Map<String, String> settings) throws TierException {
+            Map<String, String> given = new HashMap<>();
+            Optional.ofNullable(bandwidth).ifPresent(text -> given.put("bandwidth", text));
+            Optional.ofNullable(zone).ifPresent(text -> given.put("zone", text));
+            return TargetRateLimit.of(settings).withSettings(given).settings();
+        }
+    }
 
     /** @param buckets the buckets to stop replicating */
     @Serdeable

@@ -250,7 +250,8 @@ final class RentedSiteCommands {
                 boolean share = consent.isGiven(!confirmation.isGiven());
                 instance.pair((endpoint, token) -> {
                     try {
-                        appliance.execute(SiteCalls.add(rented.name, endpoint, token, "primary", share, patterns));
+                        appliance.execute(
+                                SiteCalls.add(rented.name, endpoint, token, "primary", share, patterns, Map.of()));
                         return Optional.empty();
                     } catch (RefusedException e) {
                         return Optional.of(String.valueOf(e.getMessage()));

@@ -11,13 +11,15 @@ import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.replication.SitePair;
 import io.spillway.replication.SitePairs;
+import io.spillway.replication.status.ReplicationRules;
+import io.spillway.tiering.targets.TargetRateLimit;
 import jakarta.inject.Singleton;
 
-/** The buckets that each paired site gets, under its name. Pairing needs an invitation, so it stays a command. */
+/** The buckets that each paired site gets, and their order and bandwidth, under its name. Pairing needs an invitation, so it stays a command. */
 @Singleton
 record ReplicationResources(SitePairs pairs, ClusterNode cluster) implements ResourceKind {
     private static final Map<String, Use> ALLOWED_SETTINGS = ResourceKind
-            .buildKeyTable(Map.of(Use.OPTIONAL, "buckets strict"));
+            .buildKeyTable(Map.of(Use.OPTIONAL, "buckets strict unordered bandwidth zone"));
 
     @Override
     public ResourceType type() {
@@ -39,7 +41,7 @@ record ReplicationResources(SitePairs pairs, ClusterNode cluster) implements Res
     public Optional<Map<String, String>> read(String name) {
         return pairs.find(NamespaceName.of(name)).flatMap(SitePair::site)
                 .filter(site -> site.name().equals(NamespaceName.local(name)))
-                .map(site -> settings(site.buckets(), site.strict()));
+                .map(site -> settings(site.buckets(), site.strict(), pairs.of(NamespaceName.of(name)).rules()));
     }
 
     @Override
@@ -56,12 +58,19 @@ record ReplicationResources(SitePairs pairs, ClusterNode cluster) implements Res
         SitePair pair = pairs.of(NamespaceName.of(name));
         List<String> buckets = parseBucketPatterns(wanted, "buckets");
         List<String> strict = parseBucketPatterns(wanted, "strict");
-        return new Checked(settings(buckets, strict),
+        List<String> unordered = parseBucketPatterns(wanted, "unordered");
+        if (unordered.stream().anyMatch(bucket -> bucket.contains("*"))) {
+            throw new InvalidSetting("unordered", "write the names of buckets, not patterns");
+        }
+        var rules = new ReplicationRules(unordered,
+                TargetRateLimit.of(Map.of()).withSettings(TargetRateLimit.extractSettings(wanted)).settings());
+        return new Checked(settings(buckets, strict, rules),
                 pair.bucketsDroppedBy(buckets).stream().map(bucket -> "Bucket " + bucket
                         + " will NO LONGER be replicated.")
                         .toList(),
                 () -> {
                     var _ = pair.replicate(buckets, strict, List.of());
+                    pair.changeRules(_ -> rules);
                     return List.of();
                 });
     }
@@ -75,7 +84,9 @@ record ReplicationResources(SitePairs pairs, ClusterNode cluster) implements Res
         return patterns;
     }
 
-    private static Map<String, String> settings(List<String> buckets, List<String> strict) {
-        return SettingValues.of("buckets", String.join(", ", buckets), "strict", String.join(", ", strict));
+    private static Map<String, String> settings(List<String> buckets, List<String> strict, ReplicationRules rules) {
+        return SettingValues.of("buckets", String.join(", ", buckets), "strict", String.join(", ", strict), "unordered",
+                String.join(", ", rules.unordered()), "bandwidth", rules.limit().getOrDefault("bandwidth", ""), "zone",
+                rules.limit().getOrDefault("zone", ""));
     }
 }

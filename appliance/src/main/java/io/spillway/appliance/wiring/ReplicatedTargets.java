@@ -1,11 +1,13 @@
 package io.spillway.appliance.wiring;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -22,6 +24,7 @@ import io.spillway.replication.site.LocalTargets;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.evidence.LostVersions;
 import io.spillway.tiering.TierException;
+import io.spillway.tiering.targets.TargetRateLimit;
 import io.spillway.tiering.targets.TargetRequest;
 import io.spillway.tiering.targets.admin.KeyRotation;
 
@@ -124,5 +127,11 @@ public record ReplicatedTargets(NamespaceName namespace, TargetRecords records, 
     @Override
     public Optional<String> findUnreadable(Candidates.ContainerEntry bucket) throws ObjectStoreException {
         return new LostVersions(engine.readability()).firstProblem(bucket);
+    }
+
+    @Override
+    public ToDoubleFunction<Instant> parseBandwidth(Map<String, String> settings) {
+        TargetRateLimit limit = TargetRateLimit.of(settings);
+        return time -> limit.at(time).bytes();
     }
 }

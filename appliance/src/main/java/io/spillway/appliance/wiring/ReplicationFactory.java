@@ -148,11 +148,6 @@ final class ReplicationFactory {
             public boolean isGoverned(AccountName account, ContainerName bucket) {
                 return policies.governingPolicy(account.value(), bucket.value()).isPresent();
             }
-
-            @Override
-            public boolean isStrict(String site, AccountName account, ContainerName bucket) {
-                return policies.isStrict(account.value(), bucket.value(), site);
-            }
         };
     }
 

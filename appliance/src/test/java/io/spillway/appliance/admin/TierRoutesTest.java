@@ -759,10 +759,8 @@ class TierRoutesTest {
         apply(plan);
         assertThat(tier.routes().policies().isReplicated("default", "raw-1", "cloud")).isTrue();
         assertThat(tier.routes().policies().isReplicated("default", "films", "cloud")).isFalse();
-        assertThat(tier.routes().policies().isStrict("default", "raw-1", "cloud")).isFalse();
         apply(plan(Map.of("text", text.replace("rules:", "order: strict\nrules:"))));
-        assertThat(tier.routes().policies().isStrict("default", "raw-1", "cloud")).isTrue();
-        assertThat(tier.routes().policies().isStrict("default", "raw-1", "lyon")).isFalse();
+        assertThat(tier.routes().policies().isReplicated("default", "raw-1", "cloud")).isTrue();
         assertThat(plan(Map.of("remove", "archive")).warnings()).singleElement().asString()
                 .contains("site cloud keeps its copies of the policy's buckets, and no later change reaches them");
 

@@ -20,8 +20,9 @@ class SiteCommandTest {
         List<LateAnswer> objects = IntStream.range(0, Math.min(late, 100))
                 .mapToObj(i -> new LateAnswer("k" + i, "null", "the disk there is full", NOW)).toList();
         return new SiteAnswer(SiteAnswer.Role.WRITES, "cloud", null, 1, List.of("*"), NOW, complete,
-                List.of(new BucketAnswer("photos", true, 0, late, objects)), List.of(), List.of(), null, left, null,
-                null, null, null, null);
+                List.of(new BucketAnswer("photos", true, 0, late, objects, true, null)), List.of(), List.of(), null,
+                left, null,
+                null, null, null, null, null, null, null);
     }
 
     @Test
@@ -35,6 +36,19 @@ class SiteCommandTest {
     }
 
     @Test
+    void aBucketWithLateObjectsIsNotUpToDate() {
+        assertThat(SiteCommand.format(site(NOW, 3, 0), 10)).containsPattern("photos +incomplete +3 +strict");
+    }
+
+    @Test
+    void aPeerThatIsCalledPrimaryIsNotMistakenForTheRole() {
+        SiteAnswer site = new SiteAnswer(SiteAnswer.Role.WRITES, "primary", null, 2, List.of(), NOW, NOW, List.of(),
+                List.of(), List.of(), null, 0, null, null, null, null, null, null, "5MiB/s", null);
+        assertThat(SiteCommand.format(site, 10)).contains("the other site (named \"primary\") is the secondary",
+                "bandwidth limit: 5MiB/s");
+    }
+
+    @Test
     void timesAreThoseOfPeople() {
         assertThat(SiteCommand.format(site(NOW, 0, 0), 10)).contains("complete up to 2026-12-22T12:00:00Z\n");
         assertThat(SiteCommand.format(site(Instant.EPOCH, 0, 0), 10)).contains("is not complete yet")
@@ -44,7 +58,7 @@ class SiteCommandTest {
     @Test
     void aCopyThatStaysIsNamed() {
         SiteAnswer site = new SiteAnswer(SiteAnswer.Role.WRITES, "cloud", null, 1, List.of("*"), NOW, NOW, List.of(),
-                List.of("own"), List.of("archive"), null, 0, null, null, null, null, null);
+                List.of("own"), List.of("archive"), null, 0, null, null, null, null, null, null, null, null);
         assertThat(SiteCommand.format(site, 10)).contains("only this site has: own\n",
                 "no longer replicated; cloud keeps its copy: archive\n");
     }

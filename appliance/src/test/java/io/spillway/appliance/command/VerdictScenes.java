@@ -41,7 +41,7 @@ final class VerdictScenes {
             target cache, target off-site, key recovery generate
             policy apply, policy delete, policy history, policy lifecycles, policy list, policy show, policy convert
             policy suggest, policy outlook, backup branch delete, backup branch list
-            site add, site invite, site set-endpoint, site replicate, site status, site divergent list
+            site add, site invite, site limit, site set-endpoint, site replicate, site status, site divergent list
             site settings list, site start, site stop, site terminate
             namespace create, namespace delete, namespace list
             account delete, account list, account quota, account identity list, account identity revoke

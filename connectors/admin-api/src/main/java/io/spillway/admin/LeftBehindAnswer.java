@@ -35,6 +35,12 @@ public record LeftBehindAnswer(List<Left> objects, @Nullable String next, List<S
     public record Decided(long objects, long bytes, List<Kept> kept, @Nullable String next,
             @Nullable AssessmentAnswer assessment) {}
 
+    /** @param delete whether it is a delete, which only its key selects; null from earlier releases */
     @Serdeable
-    public record Kept(String bucket, String key, String version, String reason) {}
+    public record Kept(String bucket, String key, String version, String reason, @Nullable Boolean delete) {
+        /** Returns whether the request has selected it, so that skipping it is a failure. */
+        public boolean wasSelected() {
+            return !Boolean.TRUE.equals(delete);
+        }
+    }
 }

@@ -1,8 +1,11 @@
 package io.spillway.admin;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 import io.micronaut.serde.annotation.Serdeable;
@@ -26,13 +29,17 @@ import org.jspecify.annotations.Nullable;
  * @param losses at the secondary, what a forced promotion would lack apart from the latest writes
  * @param peerRootKeys the IDs of the peer's root keys, which work here until the sites are unpaired
  * @param assessment the verdict, in the response to a promotion
+ * @param unordered the buckets whose later writes may overtake earlier ones; null from earlier releases
+ * @param bandwidth the limit for replication, with its time windows
+ * @param zone the time zone of those windows; UTC if null
  */
 @Serdeable
 public record SiteAnswer(Role role, @Nullable String name, @Nullable String endpoint, long epoch,
         List<String> patterns, @Nullable Instant heard, @Nullable Instant complete, List<BucketAnswer> buckets,
         List<String> alone, List<String> kept, @Nullable String problem, long left,
         @Nullable List<String> refused, @Nullable List<String> excluded, @Nullable List<String> losses,
-        @Nullable List<String> peerRootKeys, @Nullable AssessmentAnswer assessment) {
+        @Nullable List<String> peerRootKeys, @Nullable AssessmentAnswer assessment,
+        @Nullable List<String> unordered, @Nullable String bandwidth, @Nullable String zone) {
     @Serdeable
     public enum Role {
         /** This site is not paired. */
@@ -45,6 +52,18 @@ public record SiteAnswer(Role role, @Nullable String name, @Nullable String endp
         FOLLOWS,
         /** This site was restored from a backup, and refuses writes until an operator decides. */
         RESTORED
+    }
+
+    /** Names the other site in a sentence about roles, where a site that is called primary would be misread. */
+    public String describePeer() {
+        return "primary".equalsIgnoreCase(name) || "secondary".equalsIgnoreCase(name)
+                ? "the other site (named \"" + name + "\")"
+                : "site " + name;
+    }
+
+    /** Describes the bandwidth limit, if there is one. */
+    public Optional<String> describeLimit() {
+        return Optional.ofNullable(bandwidth).map(rates -> zone == null ? rates : rates + " (" + zone + ")");
     }
 
     /** Returns a sentence for each thing that the secondary would lack as the primary, apart from the latest writes. */
@@ -65,9 +84,30 @@ public record SiteAnswer(Role role, @Nullable String name, @Nullable String endp
      * @param lagMillis the age of the oldest unreplicated change
      * @param late the number of objects whose data the secondary lacks
      * @param lateObjects the first of those objects
+     * @param ordered whether writes become visible in order; null from earlier releases
+     * @param blocked the unreadable object that the bucket waits for, and the remedy
      */
     @Serdeable
-    public record BucketAnswer(String name, boolean whole, long lagMillis, long late, List<LateAnswer> lateObjects) {}
+    public record BucketAnswer(String name, boolean whole, long lagMillis, long late, List<LateAnswer> lateObjects,
+            @Nullable Boolean ordered, @Nullable String blocked) {
+        /** Returns the label for the bucket's state. */
+        public String describeState(Function<Duration, String> formatLag) {
+            if (blocked != null) {
+                return "blocked";
+            }
+            if (!whole) {
+                return "syncing";
+            }
+            if (lagMillis > 1000) {
+                return formatLag.apply(Duration.ofMillis(lagMillis)) + " behind";
+            }
+            return late > 0 ? "incomplete" : "up to date";
+        }
+
+        public String describeOrder() {
+            return ordered == null ? "unknown" : ordered ? "strict" : "unordered";
+        }
+    }
 
     /** An object whose data is missing at the secondary. */
     @Serdeable

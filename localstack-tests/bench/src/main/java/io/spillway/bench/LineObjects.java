@@ -15,6 +15,9 @@ record LineObjects(Workload kind, long count, Body body) {
     private static final int PART = 8 << 20;
     private static final int CLIENTS = 8;
     private static final Duration UNLIMITED = Duration.ofDays(1);
+    /** A mixed load has one large object among this many, as a backup program writes a pack and then its small files. */
+    private static final int MIX = 32;
+    private static final Body PACK = new Body(16 << 20);
 
     /** What one client has read, and how long each request waited for its first byte. */
     record Read(long bytes, Latencies firstBytes) {}
@@ -25,27 +28,42 @@ record LineObjects(Workload kind, long count, Body body) {
             case LARGE, PARTS, B2_LARGE, AZURE_LARGE -> total;
             case ENCRYPTED, COMPRESSIBLE -> Math.min(total, 64 << 20);
             case MEDIUM, B2_MEDIUM, AZURE_MEDIUM -> Math.min(total, 4 << 20);
-            case SMALL -> 100 << 10;
+            case SMALL, MIXED -> 100 << 10;
         };
+        if (kind == Workload.MIXED) {
+            return new LineObjects(kind, MIX * Math.max(1, total / (PACK.size() + (MIX - 1) * each)), new Body(each));
+        }
         return new LineObjects(kind, total / each, kind == Workload.COMPRESSIBLE ? Body.text(each) : new Body(each));
     }
 
     long bytes() {
-        return count * body.size();
+        return count * body.size() + (kind == Workload.MIXED ? count / MIX * (PACK.size() - body.size()) : 0);
+    }
+
+    private Body bodyOf(long number) {
+        return kind == Workload.MIXED && number % MIX == 0 ? PACK : body;
     }
 
     String title() {
+        if (kind == Workload.MIXED) {
+            return "mixed (%d x %s, %d x %s)".formatted(count / MIX, new Size(PACK.size()), count - count / MIX,
+                    new Size(body.size()));
+        }
         return "%s (%d x %s)".formatted(kind.name().toLowerCase(Locale.ROOT), count, new Size(body.size()));
     }
 
     /** Creates the bucket and fills it. */
     void put(S3Load bucket) throws IOException, InterruptedException {
         bucket.createBucket();
-        forAll("PUT", () -> kind == Workload.PARTS ? bucket.putsInParts(body, PART) : bucket.puts(body));
+        fill(bucket);
+    }
+
+    void fill(S3Load bucket) throws IOException, InterruptedException {
+        forAll("PUT", () -> kind == Workload.PARTS ? bucket.putsInParts(body, PART) : bucket.putsOf(this::bodyOf));
     }
 
     void verify(S3Load bucket) throws IOException, InterruptedException {
-        forAll("verification", () -> bucket.gets(body, count));
+        forAll("verification", () -> bucket.getsOf(this::bodyOf));
     }
 
     private void forAll(String what, Load.Clients clients) throws IOException, InterruptedException {

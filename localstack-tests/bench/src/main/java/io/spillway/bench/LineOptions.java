@@ -26,7 +26,8 @@ final class LineOptions {
         EVACUATE("evacuation"),
         IMPORT("import from S3"),
         SITE("first sync"),
-        SITE_BACK("first sync, reverse");
+        SITE_BACK("first sync, reverse"),
+        SITE_STREAM("replicated writes");
 
         final String title;
 
@@ -37,7 +38,7 @@ final class LineOptions {
         /** The row whose rate this one is divided by. */
         Row reference() {
             return switch (this) {
-                case UPLOAD, TIER, EVACUATE, SITE, SITE_BACK -> UPLOAD;
+                case UPLOAD, TIER, EVACUATE, SITE, SITE_BACK, SITE_STREAM -> UPLOAD;
                 case DOWNLOAD, GET, RANGES, MOUNT, EXPORT, RECALL, IMPORT -> DOWNLOAD;
                 case LOCAL, REPEAT -> LOCAL;
             };
@@ -45,7 +46,7 @@ final class LineOptions {
     }
 
     enum Workload {
-        LARGE, MEDIUM, SMALL, PARTS, ENCRYPTED, COMPRESSIBLE, B2_LARGE, B2_MEDIUM, AZURE_LARGE, AZURE_MEDIUM;
+        LARGE, MEDIUM, SMALL, MIXED, PARTS, ENCRYPTED, COMPRESSIBLE, B2_LARGE, B2_MEDIUM, AZURE_LARGE, AZURE_MEDIUM;
 
         boolean isAzure() {
             return this == AZURE_LARGE || this == AZURE_MEDIUM;

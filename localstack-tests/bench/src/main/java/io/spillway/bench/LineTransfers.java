@@ -36,9 +36,12 @@ record LineTransfers(Testbed bed, LineOptions options, Path minio, Path rclone,
                     } else if (kind.isAzure()) {
                         rows.withAzurite();
                     } else {
-                        rows.withMinio();
-                        rows.firstSync(Row.SITE);
-                        rows.firstSync(Row.SITE_BACK);
+                        if (kind != Workload.MIXED) {
+                            rows.withMinio();
+                        }
+                        rows.replicate(Row.SITE);
+                        rows.replicate(Row.SITE_BACK);
+                        rows.replicate(Row.SITE_STREAM);
                     }
                 }
             });
@@ -142,22 +145,33 @@ record LineTransfers(Testbed bed, LineOptions options, Path minio, Path rclone,
         }
 
         /** In reverse, the site that accepts the connections is the one that sends. */
-        void firstSync(Row row) throws IOException, InterruptedException {
+        void replicate(Row row) throws IOException, InterruptedException {
             if (!wants(row)) {
                 return;
             }
             try (Appliance second = start(folder.resolve(row + "-second"));
                     Appliance first = start(folder.resolve(row + "-first"))) {
                 SecondSite.pair(bed, first, second, line.to(second::endpoint));
-                Appliance sender = row == Row.SITE ? first : second;
-                Appliance receiver = row == Row.SITE ? second : first;
+                Appliance sender = row == Row.SITE_BACK ? second : first;
+                Appliance receiver = row == Row.SITE_BACK ? first : second;
                 if (row == Row.SITE_BACK) {
                     bed.spillway(second, "site", "promote", "--yes", "--accept", "unreplicated-buckets");
                 }
-                objects.put(sender.load("far"));
-                S3Load copy = sender.load("far").at(receiver.endpoint());
-                meter.measureCommand(row, List.of(first, second), () -> {
+                S3Load original = sender.load("far");
+                S3Load copy = original.at(receiver.endpoint());
+                if (row == Row.SITE_STREAM) {
+                    original.createBucket();
                     bed.spillway(sender, "site", "replicate", "--buckets", "far", "--yes");
+                    bed.spillway(sender, "site", "verify", "--accept", "unreplicated-buckets");
+                } else {
+                    objects.put(original);
+                }
+                meter.measureCommand(row, List.of(first, second), () -> {
+                    if (row == Row.SITE_STREAM) {
+                        objects.fill(original);
+                    } else {
+                        bed.spillway(sender, "site", "replicate", "--buckets", "far", "--yes");
+                    }
                     copy.awaitAll(objects.count());
                     return copy;
                 });

@@ -56,6 +56,26 @@ record S3Load(URI endpoint, Credentials credentials, String bucket) {
         return puts(body, Long.MAX_VALUE);
     }
 
+    /** Returns a PUT client whose objects differ in size. */
+    Load.Client putsOf(LongFunction<Body> bodies) {
+        S3Connection connection = connect();
+        return client(connection, number -> {
+            Body body = bodies.apply(number);
+            expect(200, connection.put(path(number), body.size(), offset -> body.piece(number, offset)));
+            return body.size();
+        });
+    }
+
+    /** Returns a client that reads and compares what {@link #putsOf} has written. */
+    Load.Client getsOf(LongFunction<Body> bodies) {
+        S3Connection connection = connect();
+        return client(connection, number -> {
+            Body body = bodies.apply(number);
+            expect(200, body.size(), connection.get(path(number), "", verifyingSink(body, number)));
+            return body.size();
+        });
+    }
+
     /** Returns a PUT client that cycles through {@code keys} keys. */
     Load.Client puts(Body body, long keys) {
         return puts(connect(), 200, body, keys);

@@ -133,6 +133,9 @@ class EncryptionKeysIT {
                 a.replicateTo(b);
                 Poll.awaitThat("the remedy", Site.SOON,
                         () -> a.run("site", "status").out().contains("encryption/" + key.getFileName()));
+                a.ask("site", "replicate", "--unordered", BUCKET);
+                Poll.awaitThat("the other objects", Site.SOON,
+                        () -> a.run("site", "status").out().contains("keyless is late"));
                 assertThat(b.s3.listObjectsV2(list -> list.bucket(BUCKET)).contents()).extracting(S3Object::key)
                         .containsExactly("plain", "shredded");
             }

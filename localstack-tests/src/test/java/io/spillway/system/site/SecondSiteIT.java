@@ -37,6 +37,8 @@ class SecondSiteIT {
     @TempDir
     Path folder;
 
+    private static final String LIMIT = "200MiB/s, 100MiB/s mon-fri 08:00-18:00";
+
     /** With the credentials of the first site, clients read at the second one what the first has acknowledged. */
     @Test
     @Tag("faults")
@@ -49,11 +51,22 @@ class SecondSiteIT {
         ApplianceProcess b = ApplianceProcess.start(second);
         try {
             String invitation = ask(second, "site", "invite").get("token").asText();
-            ask(first, "site", "add", "b", "--endpoint", b.s3(), "--invitation", invitation);
+            ask(first, "site", "add", "b", "--endpoint", b.s3(), "--invitation", invitation, "--bandwidth", "512KiB/s");
             ask(first, "site", "replicate", "--buckets", "*");
             try (Bucket bucket = bucket(a, first)) {
                 bucket.create();
+                assertThat(ask(first, "site", "replicate", "--unordered", BUCKET).get("unordered")).hasSize(1);
+                assertThat(ask(first, "site", "replicate", "--buckets", "*").get("unordered")).hasSize(1);
+                assertThat(ask(first, "site", "replicate", "--strict", "*").get("unordered")).isEmpty();
+                // At the limit this takes a minute, but a verification does not wait for that.
+                bucket.put("slow", new byte[32 << 20]);
+                Poll.awaitThat("a lag", SOON, () -> lagMillis(first) > 3_000);
+                long begun = System.nanoTime();
+                assertThat(ask(first, "site", "verify").get("equal").asBoolean()).isTrue();
+                assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(40));
+                bucket.delete("slow");
             }
+            ask(first, "site", "limit", "--bandwidth", LIMIT, "--zone", "Europe/Paris");
             for (int round = 0; round < ROUNDS; round++) {
                 try (Bucket bucket = bucket(a, first);
                         Writers writers = Writers.start(Writers.Pace.HURRIED, ledger, bucket, random.nextLong())) {
@@ -80,6 +93,7 @@ class SecondSiteIT {
                 assertThat(ledger.audit(there::read, there::keys)).as("at the second site").isEmpty();
                 assertThat(ask(second, "site", "promote", "--yes").get("role").asText()).isEqualTo("WRITES");
                 assertThat(ask(first, "site", "status").get("role").asText()).isEqualTo("FOLLOWS");
+                assertThat(ask(second, "site", "status").get("bandwidth").asText()).isEqualTo(LIMIT);
                 there.put("after", new byte[]{1});
             }
             Path share = AttributeTree.create(folder.resolve("share"));
@@ -93,6 +107,7 @@ class SecondSiteIT {
             b.kill();
             try (Bucket bucket = bucket(a, first)) {
                 bucket.put("alone", new byte[]{2});
+                bucket.delete("after");
             }
             a.kill();
             b = ApplianceProcess.start(second);
@@ -100,7 +115,9 @@ class SecondSiteIT {
             a = ApplianceProcess.start(first);
             Poll.awaitThat("the object waits for a decision", SOON,
                     () -> isLeftBehind(second));
-            assertThat(ask(second, "site", "left-behind", "take", BUCKET, "alone").get("objects").asInt()).isOne();
+            var taken = ask(second, "site", "left-behind", "take", BUCKET, "--all");
+            assertThat(taken.get("objects").asInt()).isOne();
+            assertThat(taken.at("/kept/0/key").asText()).as("a delete is listed, and no failure").isEqualTo("after");
             try (Bucket there = bucket(b, first)) {
                 assertThat(there.read("alone")).contains(new byte[]{2});
             }
@@ -207,5 +224,13 @@ class SecondSiteIT {
         CommandProcess answer = CommandProcess.within(all.toArray());
         assertThat(answer.code()).as(answer.err()).isZero();
         return new ObjectMapper().readTree(answer.out());
+    }
+
+    private static long lagMillis(Launch site) {
+        try {
+            return ask(site, "site", "status").at("/buckets/0/lagMillis").asLong();
+        } catch (Exception e) {
+            throw new AssertionError(e);
+        }
     }
 }

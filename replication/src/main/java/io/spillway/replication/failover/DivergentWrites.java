@@ -70,8 +70,8 @@ import org.slf4j.LoggerFactory;
 public final class DivergentWrites {
     private static final Logger LOG = LoggerFactory.getLogger(DivergentWrites.class);
     private static final int PAGE_SIZE = 200;
-    /** A page ends after this time, so that the caller gets a response and continues with the next one. */
-    private static final Duration MAX_PAGE_TIME = Duration.ofMinutes(1);
+    /** A page ends after this time, so that the caller can show the progress and continue with the next one. */
+    private static final Duration MAX_PAGE_TIME = Duration.ofSeconds(10);
     /** The peer reports its count every second; after this long it counts as offline. */
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(10);
     private static final int PIECE_BYTES = 1 << 20;
@@ -350,7 +350,7 @@ public final class DivergentWrites {
         List<Skipped> kept = new ArrayList<>();
         Instant end = siteContext.clock().instant().plus(MAX_PAGE_TIME);
         for (DivergentVersion left : page.objects()) {
-            if (siteContext.clock().instant().isAfter(end)) {
+            if (siteContext.clock().instant().isAfter(end) && done.size() + kept.size() > 0) {
                 DivergentVersion last = page.objects().get(done.size() + kept.size() - 1);
                 return new PageResult(done, kept, Optional.of(
                         new DivergenceCursor(last.here(), last.bucket(), new Position(last.key(), last.version()))));

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.cluster.api.format.FormatLevel;
@@ -27,6 +28,7 @@ import io.spillway.replication.settings.TargetClaims;
 import io.spillway.replication.site.Intervals;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.VerificationReport;
+import io.spillway.replication.stream.BlockedBuckets;
 import io.spillway.replication.stream.ChangeSender;
 import io.spillway.replication.stream.Replicator;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +72,7 @@ public final class SiteRoles {
     private volatile Optional<SwitchoverVerdict> switchoverResult = Optional.empty();
     private volatile @Nullable Instant lastContact;
     private volatile Instant recoveryPoint;
+    private volatile Map<String, String> blockedAtPeer = Map.of();
     private volatile long peerEpoch;
     private volatile boolean peerIsSecondary;
     private volatile boolean peerIsPrimary;
@@ -192,6 +195,13 @@ public final class SiteRoles {
         return other;
     }
 
+    /** Returns the object that each blocked bucket waits for at the primary, whichever site that is. */
+    public Map<String, String> blockedBuckets() {
+        return sites.find().filter(site -> site.role() == Role.FOLLOWS).isPresent()
+                ? blockedAtPeer
+                : replicator.blocked().describe(Duration.ZERO);
+    }
+
     /** Returns the alarm text if either site was reverted or cloned. */
     public Optional<String> divergence() {
         return sites.find().flatMap(site -> timeline.problem(site.role(), recoveryPoint)).or(shreds::problem);
@@ -213,6 +223,7 @@ public final class SiteRoles {
             timeline.compare(beat.marks().get(), site.role());
         }
         beat.finding().ifPresent(this::handle);
+        blockedAtPeer = beat.blocked().orElse(Map.of());
         peerIsSecondary = beat.role() == Role.FOLLOWS;
         peerIsPrimary = beat.role() == Role.WRITES;
         if (beat.epoch() > site.epoch() && beat.role() == Role.WRITES) {
@@ -263,6 +274,7 @@ public final class SiteRoles {
         roleApplied = false;
         sites.update(same -> same.withRole(Role.WRITES, epoch));
         roleConfirmed = true;
+        blockedAtPeer = Map.of();
         offered = false;
         switchoverRequest = Optional.empty();
         applyRole();
@@ -392,7 +404,7 @@ public final class SiteRoles {
     public Message.Heartbeat newHeartbeat(Optional<SwitchoverVerdict> found) throws IOException, ObjectStoreException {
         Site site = site();
         return new Message.Heartbeat(siteContext.self(), site.role(), site.epoch(), recoveryPoint, found,
-                timeline.advance());
+                timeline.advance(), Optional.of(replicator.blocked().describe(Duration.ZERO)));
     }
 
     /** Aborts a switchover and stays primary. If the peer may hold an offer, it must acknowledge this first. */
@@ -401,8 +413,7 @@ public final class SiteRoles {
             Response answer;
             try {
                 answer = link.send(new Message.Heartbeat(siteContext.self(), Role.WRITES, epoch, recoveryPoint,
-                        Optional.empty(),
-                        timeline.marks()));
+                        Optional.empty(), timeline.marks(), Optional.empty()));
             } catch (IOException e) {
                 throw new IOException("the other site stopped answering during the failover: " + e.getMessage()
                         + ". If it is lost, make this site the primary again with: spillway site promote --lost", e);
@@ -563,6 +574,10 @@ public final class SiteRoles {
                                     : "after " + truncateToSeconds(recoveryPoint)
                                             + " ")
                             + "will be missing");
+        }
+        Map<String, String> blocked = blockedAtPeer;
+        if (peerIsPrimary && !blocked.isEmpty() && now.isAfter(requestedAt.plus(PEER_PROBE_TIMEOUT))) {
+            return Optional.of("the roles were not changed: " + BlockedBuckets.join(blocked));
         }
         return over
                 ? Optional.of("the other site has not given up the primary role; its spillway site status says why."

@@ -33,6 +33,7 @@ import io.spillway.cluster.store.ArrivingChunks.Piece;
 import io.spillway.line.Lane;
 import io.spillway.replication.status.Coverage;
 import io.spillway.replication.status.DrillReport;
+import io.spillway.replication.status.ReplicationRules;
 import io.spillway.replication.status.VerificationReport;
 
 /** The primary's requests and the secondary's responses. */
@@ -95,9 +96,10 @@ public sealed interface Message {
      *
      * @param complete the recovery point: the secondary has every earlier change, except late objects
      * @param finding the result of the secondary's switchover request, if any
+     * @param blocked the object that each of the first blocked buckets waits for; absent below format level 27
      */
     record Heartbeat(ClusterId site, Role role, long epoch, Instant complete, Optional<SwitchoverVerdict> finding,
-            Optional<TimelineMarks> marks) implements SiteRequest {}
+            Optional<TimelineMarks> marks, Optional<Map<String, String>> blocked) implements SiteRequest {}
 
     /**
      * The response to a {@link Heartbeat} or an {@link OfferPrimaryRole}, which describes the responding site.
@@ -152,19 +154,20 @@ public sealed interface Message {
      * @param containers the replicated containers
      * @param others the primary's other containers; one on neither list was deleted
      * @param patterns select the containers to replicate
-     * @param strict the buckets whose changes must stay in order
+     * @param strict the only buckets that a release below format level 27 would keep in order
      * @param targetKeys the encryption keys of targets, if both sites read any
      * @param identities IAM documents by account and ID; absent below format level 24
      * @param bucketsOnly present if keys, limits and identities are sent as {@link Settings}, and are empty here
      * @param coverage the buckets that are not sent; absent from releases below format level 27
      * @param rootKey the ID and fingerprint of the sender's root key
+     * @param rules absent below format level 27
      */
     record Accounts(AccountsVersion as, List<SharedKey> keys, Map<String, Map<Limit, Long>> limits,
             List<ContainerEntry> containers,
             List<ContainerRef> others, List<String> patterns, List<String> strict,
             Optional<String> targetKeys, Optional<Map<String, Map<String, String>>> identities,
             Optional<Boolean> bucketsOnly, Optional<Coverage> coverage,
-            Optional<String> rootKey) implements SiteRequest {
+            Optional<String> rootKey, Optional<ReplicationRules> rules) implements SiteRequest {
         @Override
         public String toString() {
             return "the accounts as of " + as;

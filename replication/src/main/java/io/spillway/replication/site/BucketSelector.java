@@ -7,11 +7,6 @@ import io.spillway.cluster.api.name.ContainerName;
 public interface BucketSelector {
     boolean isSelected(String site, AccountName account, ContainerName bucket);
 
-    /** Returns whether the bucket's changes must be replicated strictly in order. */
-    default boolean isStrict(String site, AccountName account, ContainerName bucket) {
-        return false;
-    }
-
     /** Whether any policy governs a bucket. */
     default boolean isGoverned(AccountName account, ContainerName bucket) {
         return false;

@@ -1,11 +1,13 @@
 package io.spillway.replication.site;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.RemoteChunks;
@@ -31,6 +33,9 @@ public interface LocalTargets {
 
     /** Schedules a check of target ownership, since the peer may have taken some over. */
     void refreshOwnership();
+
+    /** Reads a bandwidth limit that is written like a target's, as the bytes per second at any time. */
+    ToDoubleFunction<Instant> parseBandwidth(Map<String, String> settings);
 
     /** Returns the reader of remote chunks for background work. */
     RemoteChunks chunks();

@@ -19,7 +19,8 @@ import io.spillway.cluster.registry.SealedSites.Site;
  * @param excluded the primary's buckets that an operator has excluded by name
  * @param losses at the secondary, what a forced promotion would lack apart from the latest writes
  * @param peerRootKeys the IDs of the peer's root keys that work at this site
+ * @param blocked the object that each of the first blocked buckets waits for
  */
 public record PairStatus(Site site, Optional<Instant> heard, Instant complete, Map<String, BucketProgress> buckets,
         List<String> alone, List<String> kept, Optional<String> problem, List<String> refused, List<String> excluded,
-        List<String> losses, List<String> peerRootKeys) {}
+        List<String> losses, List<String> peerRootKeys, ReplicationRules rules, Map<String, String> blocked) {}

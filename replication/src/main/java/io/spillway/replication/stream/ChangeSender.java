@@ -35,7 +35,10 @@ import io.spillway.replication.protocol.Link;
 import io.spillway.replication.protocol.Message;
 import io.spillway.replication.status.VerificationReport.OfBucket;
 
-/** Sends a container's changes to the secondary: object data first, then the change batch that refers to it. */
+/**
+ * Sends a container's changes to the secondary: object data first, in parallel, then the section that makes it visible.
+ * In an ordered bucket a section waits for all its data; in an unordered one, slow objects become late.
+ */
 public final class ChangeSender {
     /** The name under which the peer site follows the change logs. */
     public static final String FOLLOWER = Section.SITE_FOLLOWER;
@@ -52,7 +55,10 @@ public final class ChangeSender {
     private final Link link;
     private final Timeouts timeouts;
     private final Clock clock;
-    private final Predicate<ContainerRef> strict;
+    private final Predicate<ContainerRef> ordered;
+    private final BandwidthLimit limit;
+    private final BlockedBuckets blocked;
+    private final RewriteCache rewrites;
     private final SharedTargets shared;
     private final Map<ContainerRef, Progress> progress = new ConcurrentHashMap<>();
     /** Where each container's last listing ended; empty at the container's end. */
@@ -61,12 +67,16 @@ public final class ChangeSender {
     private final Set<ContainerRef> firstSyncs = ConcurrentHashMap.newKeySet();
     /** This site's targets at the time when each container's remote references were last compared with the peer's. */
     private final Map<ContainerRef, Set<String>> comparedTargets = new ConcurrentHashMap<>();
+    /** The sections of ordered buckets whose data outlasted a time slice. A new one could name newer data for ever. */
+    private final Map<ContainerRef, Section> unfinished = new ConcurrentHashMap<>();
+    /** The ordered buckets whose last section named a version that could not be read, mostly after an overwrite. */
+    private final Set<ContainerRef> contended = ConcurrentHashMap.newKeySet();
     private final ObjectUploader uploader;
 
     /**
      * The timeouts of replication.
      *
-     * @param bytes until a section is sent without an object's data, so that a large object does not block the rest
+     * @param bytes until a section of an unordered bucket is sent without an object's data
      * @param late until a failed object is retried
      * @param silence until the peer counts as unreachable
      * @param timeSlice until a container with more to send yields to others
@@ -111,12 +121,15 @@ public final class ChangeSender {
     private volatile int peerLevel = FormatLevel.BASE.number();
 
     /**
-     * @param strict whether a container's changes wait for the bytes of those before them, however long that takes
+     * @param ordered whether a container's changes wait for the bytes of those before them, however long that takes
      */
     ChangeSender(SiteDirectory directory, ObjectUploader uploader, Link link, Timeouts timeouts, Clock clock,
-            Predicate<ContainerRef> strict, SharedTargets shared) {
+            Predicate<ContainerRef> ordered, SharedTargets shared, BandwidthLimit limit) {
         this.shared = shared;
-        this.strict = strict;
+        this.ordered = ordered;
+        this.limit = limit;
+        this.rewrites = new RewriteCache(directory);
+        this.blocked = new BlockedBuckets(directory, clock, timeouts.late);
         this.directory = directory;
         this.uploader = uploader;
         this.link = link;
@@ -129,17 +142,27 @@ public final class ChangeSender {
         return Collections.unmodifiableMap(progress);
     }
 
+    BlockedBuckets blocked() {
+        return blocked;
+    }
+
     /** Forgets containers that are deleted or no longer sent. */
     void retainOnly(Set<ContainerRef> containers) {
-        progress.keySet().retainAll(containers);
-        firstSyncs.retainAll(containers);
-        uploader.cancel(container -> !containers.contains(container));
+        forgetAll(container -> !containers.contains(container));
     }
 
     void forget(ContainerRef container) {
-        progress.remove(container);
-        firstSyncs.remove(container);
-        uploader.cancel(container::equals);
+        forgetAll(container::equals);
+    }
+
+    private void forgetAll(Predicate<ContainerRef> containers) {
+        progress.keySet().removeIf(containers);
+        firstSyncs.removeIf(containers);
+        unfinished.keySet().removeIf(containers);
+        contended.removeIf(containers);
+        blocked.release(containers);
+        rewrites.forget(containers);
+        uploader.cancel(containers);
     }
 
     /**
@@ -154,6 +177,17 @@ public final class ChangeSender {
 
     /** @param targetPosition the position at which sending may stop */
     private boolean send(ContainerRef container, long targetPosition) throws IOException, ObjectStoreException {
+        try {
+            boolean done = sendSections(container, targetPosition);
+            blocked.releaseUnlessRetried(container, Optional.ofNullable(unfinished.get(container))
+                    .map(section -> ObjectUploader.versions(section).keySet()).orElse(Set.of()));
+            return done;
+        } finally {
+            uploader.unpin(container);
+        }
+    }
+
+    private boolean sendSections(ContainerRef container, long targetPosition) throws IOException, ObjectStoreException {
         long begun = System.nanoTime();
         Progress before = progress.get(container);
         Progress now = before == null ? fetchProgress(container) : before;
@@ -168,23 +202,29 @@ public final class ChangeSender {
                 && (before == null || now.lateSince().plus(timeouts.late).isBefore(clock.instant())
                         || uploader.anyEnded(container));
         List<LateSlot> wanted = again ? now.late() : List.of();
-        Map<VersionId, String> unsendable = new HashMap<>();
+        Map<VersionId, String> unsendable = new HashMap<>(blocked.knownUnsendable(container));
         Map<ObjectKey, Integer> tries = new HashMap<>();
         boolean sentKeys = false;
         boolean repeated = false;
-        Optional<Section> next = nextSection(container, now, wanted, unsendable);
+        long received = now.there().received();
+        Optional<Section> next = Optional.ofNullable(unfinished.remove(container))
+                .filter(section -> section.from() == received && ordered.test(container));
+        next = next.isPresent() ? next : nextSection(container, ask(container, now, wanted, unsendable));
         while (next.isPresent()) {
             Section section = next.get();
             requireLevel(section);
-            boolean inOrder = strict.test(container);
+            boolean inOrder = ordered.test(container);
             boolean mayLackKeys = !sentKeys;
             // Whether the next time slice can resume here, although it will not know which objects failed in this one.
             boolean canYield = false;
             boolean arrived = false;
-            if (inOrder) {
-                requireUndamaged(section);
+            boolean lacked = false;
+            boolean waits = false;
+            if (contended.contains(container) && !repeated) {
+                uploader.pin(container, section);
             }
             uploader.forgetEnded(container);
+            limit.awaitSection(section);
             switch (link.send(new Message.ApplySection(container, section, shared.localFingerprints()))) {
                 case Message.ContainerState(Standing there, List<LateSlot> _, int _) when Section.lastCommonPosition(
                         section.epochs(),
@@ -196,7 +236,7 @@ public final class ChangeSender {
                 }
                 case Message.ContainerState(Standing there, List<LateSlot> late, int maxSectionBytes) -> {
                     if (there.equals(now.there())
-                            && (section.to() > there.position() || !section.epochs().equals(there.epochs()))) {
+                            && (section.to() > there.received() || !section.epochs().equals(there.epochs()))) {
                         throw new IOException("the other site is at " + there + " and does not accept " + section.from()
                                 + " to " + section.to());
                     }
@@ -207,6 +247,9 @@ public final class ChangeSender {
                     wanted = fewer ? late : List.of();
                     unsendable.clear();
                     tries.clear();
+                    contended.remove(container);
+                    blocked.release(container::equals);
+                    uploader.unpin(container);
                     section.stretch().ifPresent(told -> listingEnds.put(container, told.last()));
                     // A switchover must see the late objects before it sees an empty backlog.
                     recordProgress(container, now);
@@ -222,31 +265,26 @@ public final class ChangeSender {
                     List<Message.MissingVersion> sent = versions.stream()
                             .filter(lacking -> !overtaken.containsKey(lacking.version())).toList();
                     uploader.start(container, section, new Message.MissingVersions(sent, streams));
-                    if (streams.isPresent()) {
+                    if (streams.isPresent() && !contended.contains(container)) {
                         sendAhead(container, now, section);
                     }
                     Map<VersionId, String> left = uploader.await(sent, inOrder ? timeouts.timeSlice : timeouts.bytes);
                     arrived = left.isEmpty() && overtaken.isEmpty();
-                    canYield = inOrder;
-                    if (!inOrder) {
-                        unsendable.putAll(left);
-                    } else if (!left.values().stream().allMatch(ObjectUploader.IN_TRANSIT_REASON::equals)) {
-                        throw strictOrderBlocked(section.items().stream()
-                                .filter(item -> item instanceof Item.Version version
-                                        && !ObjectUploader.IN_TRANSIT_REASON
-                                                .equals(left.getOrDefault(version.version(),
-                                                        ObjectUploader.IN_TRANSIT_REASON)))
-                                .map(Item::key).findFirst(), left.values().toString());
+                    lacked = true;
+                    unsendable.putAll(left);
+                    if (inOrder) {
+                        requireNoLineFailure(section, left);
+                        canYield = true;
+                        waits = left.containsValue(ObjectUploader.IN_TRANSIT_REASON);
+                        if (!arrived && !waits || repeated) {
+                            contended.add(container);
+                        }
                     }
                 }
                 case Message.Unreadable _ when mayLackKeys -> {
                     shared.sendKeys();
                     sentKeys = true;
                 }
-                case Message.Unreadable(List<Message.Reason> versions) when inOrder -> throw strictOrderBlocked(
-                        section.items().stream().filter(item -> item instanceof Item.Version version
-                                && version.version().equals(versions.getFirst().version())).map(Item::key).findFirst(),
-                        versions.getFirst().reason());
                 case Message.Unreadable(List<Message.Reason> versions) ->
                     versions.forEach(each -> unsendable.put(each.version(), each.reason()));
                 case Message.Failed(String reason) -> throw new IOException(reason);
@@ -258,15 +296,39 @@ public final class ChangeSender {
             if (repeated) {
                 continue;
             }
-            if (canYield && now.there().whole() && now.there().position() >= targetPosition && wanted.isEmpty()) {
+            boolean applied = canYield && !lacked;
+            if (applied && now.there().whole() && now.there().position() >= targetPosition && wanted.isEmpty()) {
                 return true;
             }
-            next = nextSection(container, now, wanted, unsendable);
+            Ask ask = ask(container, now, wanted, unsendable);
+            next = waits
+                    ? Optional.of(withoutWaiting(container, ask, section).orElse(section))
+                    : nextSection(container, ask);
+            unsendable.values().removeIf(reason -> inOrder && reason.equals(ObjectUploader.IN_TRANSIT_REASON));
             if (canYield && next.isPresent() && System.nanoTime() - begun > timeouts.timeSlice.toNanos()) {
+                next.filter(_ -> inOrder && !applied).ifPresent(rest -> unfinished.put(container, rest));
                 return false;
             }
         }
         return true;
+    }
+
+    /** Returns the start of a section up to the first object that is still on its way, if that can be shown alone. */
+    private Optional<Section> withoutWaiting(ContainerRef container, Ask ask, Section section)
+            throws ObjectStoreException {
+        return stream().nextSection(container, ask).filter(
+                start -> start.blocker(ask).isEmpty() && start.showAt().isEmpty() && start.to() <= section.to());
+    }
+
+    /** Fails if data was lost on the line or refused by the secondary, which is no fault of the object. */
+    private static void requireNoLineFailure(Section section, Map<VersionId, String> left) throws IOException {
+        for (Item.Version version : ObjectUploader.versions(section).values()) {
+            String reason = left.getOrDefault(version.version(), ObjectUploader.IN_TRANSIT_REASON);
+            if (!reason.equals(ObjectUploader.IN_TRANSIT_REASON)
+                    && !reason.startsWith(ObjectUploader.UNREADABLE_REASON)) {
+                throw new IOException("it waits for " + version.key() + ": " + reason);
+            }
+        }
     }
 
     /** Returns the versions that are overwritten faster than they can be sent, so that they block no others. */
@@ -335,22 +397,6 @@ public final class ChangeSender {
                     .orElse(container.value());
             OfBucket _ = compare(container, name, /* withReads= */ false);
         }
-    }
-
-    /** Fails if a small object, whose data travels inside the section, is damaged. */
-    private static void requireUndamaged(Section section) throws IOException {
-        for (Item item : section.items()) {
-            if (item instanceof Item.Late(ObjectKey key, VersionId _, String reason)
-                    && reason.equals(Section.DAMAGED_REASON)) {
-                throw strictOrderBlocked(Optional.of(key), reason);
-            }
-        }
-    }
-
-    private static IOException strictOrderBlocked(Optional<ObjectKey> key, String reason) {
-        return new IOException("the bucket is replicated in strict order, and is blocked by "
-                + key.map(ObjectKey::value).orElse("an object")
-                + ": " + reason);
     }
 
     /** Compares a container with the peer's, and resends what differs. The caller must be its only sender. */
@@ -427,7 +473,8 @@ public final class ChangeSender {
             Standing there = known.there();
             listingEnds.remove(container);
             progress.put(container, new Progress(new Standing(there.epochs(), there.position(), /* whole= */ false, at,
-                    there.late(), there.complete()), known.late(), Instant.EPOCH, known.maxSectionBytes()));
+                    there.late(), there.complete(), there.deferredTo()), known.late(), Instant.EPOCH,
+                    known.maxSectionBytes()));
             while (!send(container)) {
                 // There is no need to yield, since no other container waits for this thread.
             }
@@ -493,17 +540,31 @@ public final class ChangeSender {
         };
     }
 
-    private Optional<Section> nextSection(ContainerRef container, Progress now, List<LateSlot> wanted,
-            Map<VersionId, String> unsendable) throws ObjectStoreException {
+    /** @throws IOException if the bucket is ordered, and its next object cannot be sent */
+    private Optional<Section> nextSection(ContainerRef container, Ask ask) throws IOException, ObjectStoreException {
+        Optional<Section> next = stream().nextSection(container, ask);
+        Optional<Item.Late> blocker = next.flatMap(section -> section.blocker(ask));
+        if (blocker.isPresent()) {
+            throw blocked.block(container, blocker.get(), ask.unsendable());
+        }
+        return next;
+    }
+
+    private Ask ask(ContainerRef container, Progress now, List<LateSlot> wanted, Map<VersionId, String> unsendable)
+            throws ObjectStoreException {
+        boolean inOrder = ordered.test(container);
         Map<String, String> readable = shared.commonFingerprints().orElse(Map.of());
-        // Deletes overtake omitted writes. That would break a strict order, and damage a copy that is only being listed
-        // again.
-        boolean mayOmit = firstSyncs.contains(container) && !strict.test(container)
-                && peerLevel >= FormatLevel.V25.number()
-                && directory.levels().current().isAtLeast(FormatLevel.V25);
-        return stream().nextSection(container, new Ask(FOLLOWER, now.there(), wanted, unsendable, readable,
-                now.maxSectionBytes(),
-                uploader.sectionDataBytes(), Optional.of(true).filter(_ -> mayOmit)));
+        // Deletes overtake omitted writes. That would damage a copy that is only being listed again.
+        boolean mayOmit = firstSyncs.contains(container) && bothHave(FormatLevel.V25);
+        return new Ask(FOLLOWER, now.there(), wanted, unsendable, readable, now.maxSectionBytes(),
+                uploader.sectionDataBytes(), Optional.of(true).filter(_ -> mayOmit),
+                Optional.of(bothHave(FormatLevel.V27) ? Section.Order.DEFER : Section.Order.MARK_LATE)
+                        .filter(_ -> inOrder),
+                inOrder ? rewrites.find(container, now.there()) : Optional.empty());
+    }
+
+    private boolean bothHave(FormatLevel level) {
+        return peerLevel >= level.number() && directory.levels().current().isAtLeast(level);
     }
 
     /** Starts on the bytes of the section after this one, so that the line stays full while this one is committed. */
@@ -512,10 +573,10 @@ public final class ChangeSender {
         Standing there = now.there();
         Optional<Mark> seeded = section.stretch().map(Section.Stretch::last).orElse(there.seeded());
         Standing then = new Standing(section.epochs(), section.to(),
-                section.stretch().isPresent() ? seeded.isEmpty() : there.whole(), seeded, 0, section.complete());
-        Optional<Section> ahead = nextSection(container, new Progress(then, List.of(), now.lateSince(),
-                now.maxSectionBytes()), List.of(),
-                Map.of());
+                section.stretch().isPresent() ? seeded.isEmpty() : there.whole(), seeded, 0, section.complete(),
+                Optional.empty());
+        Optional<Section> ahead = stream().nextSection(container, ask(container,
+                new Progress(then, List.of(), now.lateSince(), now.maxSectionBytes()), List.of(), Map.of()));
         List<Item.Version> apart = ahead.filter(next -> next.minimumLevel().number() <= peerLevel).stream()
                 .flatMap(next -> ObjectUploader.versions(next).values().stream())
                 .filter(version -> version.metachunks() > 0 && version.body().isEmpty() && version.pointer().isEmpty())

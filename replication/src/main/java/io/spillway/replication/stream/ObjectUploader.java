@@ -65,12 +65,16 @@ public final class ObjectUploader implements AutoCloseable {
     private static final CompletableFuture<Void> NOTHING_EARLIER = CompletableFuture.allOf();
     /** The reason given for a late object whose upload is still running. */
     static final String IN_TRANSIT_REASON = "its bytes are on their way";
+    /** The start of the reason for an object that this site cannot read, as opposed to a failure of the line. */
+    static final String UNREADABLE_REASON = "it cannot be read: ";
 
     private final SiteDirectory directory;
     private final ObjectReader reader;
     private final Link link;
     private final PieceSender pieces;
     private final SyncMeter meter;
+    private final BandwidthLimit limit;
+    private final PinnedVersions pins = new PinnedVersions();
     /** The size in bytes from which an object uses its own readers, so that it blocks no smaller one. */
     private final long large;
     private final Map<VersionId, Upload> uploads = new ConcurrentHashMap<>();
@@ -95,7 +99,7 @@ public final class ObjectUploader implements AutoCloseable {
 
         void fail(Throwable cause) {
             result.complete(Optional.of(
-                    (cause instanceof ObjectStoreException ? "it cannot be read: " : "it could not be sent: ")
+                    (cause instanceof ObjectStoreException ? UNREADABLE_REASON : "it could not be sent: ")
                             + Objects.requireNonNullElse(cause.getMessage(), cause)));
         }
 
@@ -113,12 +117,14 @@ public final class ObjectUploader implements AutoCloseable {
     }
 
     /** @param reader reads objects for background work */
-    ObjectUploader(SiteDirectory directory, ObjectReader reader, Link link, long large, SyncMeter meter) {
+    ObjectUploader(SiteDirectory directory, ObjectReader reader, Link link, long large, SyncMeter meter,
+            BandwidthLimit limit) {
+        this.limit = limit;
         this.meter = meter;
         this.directory = directory;
         this.reader = reader;
         this.link = link;
-        this.pieces = new PieceSender(link);
+        this.pieces = new PieceSender(link, limit);
         this.large = large;
     }
 
@@ -133,7 +139,8 @@ public final class ObjectUploader implements AutoCloseable {
         double rate = lane().bytesPerSecond();
         return pieces.isSerial()
                 ? 0
-                : (long) (SECTION_SECONDS * (rate > 0 ? rate : INITIAL_BYTES_PER_SECOND) / Math.max(1, containers));
+                : (long) (SECTION_SECONDS * Math.min(limit.bytesPerSecond(), rate > 0 ? rate : INITIAL_BYTES_PER_SECOND)
+                        / Math.max(1, containers));
     }
 
     /** Returns whether the upload of a late object has ended since the last call. */
@@ -170,6 +177,28 @@ public final class ObjectUploader implements AutoCloseable {
         return versions;
     }
 
+    /** Opens the versions of a section, so that an overwrite cannot take their data away before it is asked for. */
+    void pin(ContainerRef container, Section section) {
+        for (Item.Version item : versions(section).values()) {
+            if (item.body().isEmpty() && item.pointer().isEmpty() && !pins.contains(item.version())) {
+                try {
+                    List<Metachunk> page = metachunksFrom(container, item, 0, 0);
+                    pins.add(container, item.version(), open(container, item), page);
+                } catch (IOException | ObjectStoreException _) {
+                    // Its upload fails for the same reason, if the secondary needs it.
+                }
+            }
+        }
+    }
+
+    /** Closes the pinned versions that no upload needs. */
+    void unpin(ContainerRef container) {
+        pins.versionsOf(container).stream()
+                .filter(version -> Optional.ofNullable(uploads.get(version)).filter(upload -> !upload.result.isDone())
+                        .isEmpty())
+                .forEach(pins::release);
+    }
+
     /** Starts to send what is lacking and not on its way yet. One thread at a time for each container. */
     void start(ContainerRef container, Section section, Message.MissingVersions lacks) {
         pieces.setStreamLimit(lacks.streams());
@@ -183,6 +212,7 @@ public final class ObjectUploader implements AutoCloseable {
             }
             Upload upload = new Upload(container, item, lacking.staged(), new CompletableFuture<>());
             uploads.put(item.version(), upload);
+            var _ = upload.result.thenRun(() -> pins.release(item.version()));
             long size = item.head().storedSize();
             meter.recordQueued(container, size, upload.arrived());
             if (pieces.isSerial() || item.pointer().isPresent() || item.metachunks() > 1
@@ -233,7 +263,7 @@ public final class ObjectUploader implements AutoCloseable {
                 }
                 Work work = meter.begin(upload.item.head().storedSize());
                 try (ObjectContent content = open(container, upload.item)) {
-                    for (Metachunk only : directory.metachunks(container, upload.item.version(), 0, 1)) {
+                    for (Metachunk only : metachunksFrom(container, upload.item, 0, 0)) {
                         int _ = load.add(upload.item.version(), piece(upload.item, only, 0), content);
                     }
                 } catch (IOException | ObjectStoreException e) {
@@ -324,10 +354,15 @@ public final class ObjectUploader implements AutoCloseable {
             from = page.getLast().offset() + page.getLast().length();
             page = directory.metachunks(container, item.version(), from, PAGE_SIZE);
         }
-        return page.stream().filter(metachunk -> metachunk.index() >= index).toList();
+        return (page.isEmpty() ? pins.metachunks(item.version()) : page).stream()
+                .filter(metachunk -> metachunk.index() >= index).toList();
     }
 
     private ObjectContent open(ContainerRef container, Item.Version item) throws IOException, ObjectStoreException {
+        Optional<ObjectContent> pinned = pins.take(item.version());
+        if (pinned.isPresent()) {
+            return pinned.get();
+        }
         RequestContext context = new RequestContext(new Principal.SystemPrincipal("site"), "site", Instant.MAX);
         return reader.get(context, new ObjectRef(directory.findContainer(container)
                 .orElseThrow(() -> new IOException("its bucket was deleted")).name(), item.key(),

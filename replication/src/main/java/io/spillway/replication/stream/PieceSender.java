@@ -45,6 +45,7 @@ final class PieceSender implements AutoCloseable {
     private static final int RESERVED_BUFFERS = 2;
 
     private final Link link;
+    private final BandwidthLimit limit;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Semaphore reservedForLarge = new Semaphore(RESERVED_BUFFERS);
     private final Semaphore reservedForSmall = new Semaphore(RESERVED_BUFFERS);
@@ -58,8 +59,9 @@ final class PieceSender implements AutoCloseable {
     private volatile Optional<Integer> streams = Optional.empty();
     private volatile Lane lane = new Lane(Message.Pieces.STREAMS);
 
-    PieceSender(Link link) {
+    PieceSender(Link link, BandwidthLimit limit) {
         this.link = link;
+        this.limit = limit;
     }
 
     /** Adopts the stream limit from the peer's latest response. */
@@ -148,7 +150,7 @@ final class PieceSender implements AutoCloseable {
         }
 
         /**
-         * Waits for the lane, and sends in the background.
+         * Waits for the bandwidth limit and the lane, and sends in the background.
          *
          * @param earlier completes when the earlier pieces of the object are answered
          * @return the versions that the other site could not store
@@ -158,6 +160,7 @@ final class PieceSender implements AutoCloseable {
                 return CompletableFuture.completedFuture(List.of());
             }
             int bytes = buffer.flip().remaining();
+            limit.awaitPiece(bytes, large);
             boolean overtakes = !large && overtaking.tryAcquire();
             Lane.Slot slot = overtakes ? lane.takeNow(bytes) : lane.take(bytes);
             CompletableFuture<List<Message.Reason>> answer = new CompletableFuture<>();

@@ -48,6 +48,7 @@ import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.BucketProgress;
 import io.spillway.replication.status.Coverage;
 import io.spillway.replication.status.LateObject;
+import io.spillway.replication.status.ReplicationRules;
 import io.spillway.replication.status.VerificationReport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -70,6 +71,8 @@ public final class Replicator implements AutoCloseable {
     private final Link link;
     private final ObjectUploader uploader;
     private final SyncMeter meter;
+    private final StoredRules rules;
+    private final BandwidthLimit limit;
     private final ChangeSender sender;
     private final Backfill backfill;
     private final SharedTargetSync targets;
@@ -103,7 +106,6 @@ public final class Replicator implements AutoCloseable {
     /** For each lagging bucket, the last time at which it was known to be fully replicated. */
     private Map<ContainerRef, Instant> laggingSince = new HashMap<>();
     private Instant lastRoundAt = Instant.EPOCH;
-    private List<String> strict = List.of();
     private volatile @Nullable Announcement lastAnnouncement;
     private volatile int peerLevel;
     private Instant announcedAt = Instant.EPOCH;
@@ -123,15 +125,29 @@ public final class Replicator implements AutoCloseable {
         this.targets = new SharedTargetSync(siteContext.targets(), link);
         this.functions = new FunctionSync(siteContext.functions(), link);
         this.meter = new SyncMeter(siteContext.namespace(), directory);
-        this.uploader = new ObjectUploader(directory, siteContext.reader(), link, timeouts.large(), meter);
-        this.sender = new ChangeSender(directory, uploader, link, timeouts, siteContext.clock(), this::isStrict,
-                targets);
+        this.rules = new StoredRules(siteContext);
+        this.limit = new BandwidthLimit(siteContext, rules);
+        this.uploader = new ObjectUploader(directory, siteContext.reader(), link, timeouts.large(), meter, limit);
+        this.sender = new ChangeSender(directory, uploader, link, timeouts, siteContext.clock(), this::isOrdered,
+                targets, limit);
         this.backfill = new Backfill(siteContext, receiver, link, timeouts.late());
         this.peerTimeout = timeouts.silence();
     }
 
     public ReplicatedBuckets replicatedBuckets() {
         return replicatedBuckets;
+    }
+
+    public StoredRules rules() {
+        return rules;
+    }
+
+    public BandwidthLimit limit() {
+        return limit;
+    }
+
+    public BlockedBuckets blocked() {
+        return sender.blocked();
     }
 
     public Message.Response sendShred(AccountName account) throws IOException {
@@ -158,21 +174,17 @@ public final class Replicator implements AutoCloseable {
 
     /** Starts sending all pending changes, and returns the peer's recovery point, which excludes late objects. */
     public Instant runRound(Site site) throws IOException, ObjectStoreException {
-        if (!site.strict().equals(strict)) {
-            strict = site.strict();
-            lastAnnouncement = null;
-        }
         Instant now = siteContext.clock().instant();
         Announcement accounts = new Announcement(directory.registryPosition(), site.buckets(), site.epoch(),
                 replicatedBuckets.selectionVersion(),
-                targets.keysHash(), peerLevel);
+                targets.keysHash(), peerLevel, site.strict(), rules.current());
         if (!accounts.equals(lastAnnouncement) || needsReannouncement() && announcedAt.plus(REANNOUNCE_INTERVAL)
                 .isBefore(now)) {
             announcementIncomplete = !announceAccounts(site);
             // Read the keys' hash again, because the keys depend on the buckets just announced.
             lastAnnouncement = new Announcement(accounts.position(), accounts.patterns(), accounts.epoch(),
                     accounts.choices(),
-                    targets.keysHash(), accounts.level());
+                    targets.keysHash(), accounts.level(), accounts.strict(), accounts.rules());
             announcedAt = now;
         }
         settings.step(site);
@@ -232,7 +244,7 @@ public final class Replicator implements AutoCloseable {
     /** Sends the missing exemptions by running a verification, which resends what differs. */
     private void sendExemptions(Site site) {
         try {
-            var _ = verify(site);
+            var _ = compareAll(site);
             settings.markExemptionsSent();
         } catch (IOException | ObjectStoreException e) {
             LOG.warn("The secondary still lacks exemptions of older objects; retrying: {}", e.getMessage());
@@ -357,6 +369,7 @@ public final class Replicator implements AutoCloseable {
     /** Clients wait during a switchover, so it starts only when just the latest changes remain to be sent. */
     public boolean isReadyForSwitchover(Instant complete) throws ObjectStoreException {
         return !functions.isSending() && !settings.isSending() && !settings.owesExemptions()
+                && blocked().describe(Duration.ZERO).isEmpty()
                 && complete.plus(peerTimeout).isAfter(siteContext.clock().instant())
                 && unsyncedBuckets(Instant.MIN).stream()
                         .allMatch(container -> Optional.ofNullable(sender.progress().get(container))
@@ -384,6 +397,7 @@ public final class Replicator implements AutoCloseable {
      */
     public void drainForSwitchover(Site site, Instant end, boolean acceptsLate)
             throws IOException, ObjectStoreException {
+        limit.setSwitchover(true);
         boolean _ = announceAccounts(site);
         for (ContainerEntry container : replicatedBuckets.containers()) {
             if (stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)) {
@@ -415,7 +429,8 @@ public final class Replicator implements AutoCloseable {
      * @param keys the hash of the target keys
      * @param level the peer's format level; it stores IAM entities only from level 24
      */
-    private record Announcement(long position, List<String> patterns, long epoch, int choices, int keys, int level) {}
+    private record Announcement(long position, List<String> patterns, long epoch, int choices, int keys, int level,
+            List<String> strict, ReplicationRules rules) {}
 
     /** Returns whether the peer could not create a bucket, for example because its name is taken there. */
     public boolean isRefused(ContainerRef container) {
@@ -477,7 +492,8 @@ public final class Replicator implements AutoCloseable {
                 bucketsOnly ? Map.of() : listed.limits(), sent, others,
                 site.buckets(), site.strict(), targets.keysOf(there),
                 bucketsOnly ? Optional.empty() : siteContext.identities().exportDocuments(shared),
-                Optional.of(true).filter(_ -> bucketsOnly), Optional.of(listed.coverage()), rootKeys.own()));
+                Optional.of(true).filter(_ -> bucketsOnly), Optional.of(listed.coverage()), rootKeys.own(),
+                rules.toAnnounce()));
         if (!(answer instanceof Message.AccountsApplied(var troubles, var kept, var copied, var rootKey))) {
             throw new IOException(answer instanceof Message.Failed(String reason)
                     ? reason
@@ -569,6 +585,15 @@ public final class Replicator implements AutoCloseable {
 
     /** Compares each bucket with the peer's, range by range, and repairs the differences. */
     public VerificationReport verify(Site site) throws IOException {
+        limit.beginVerification();
+        try {
+            return compareAll(site);
+        } finally {
+            limit.endVerification();
+        }
+    }
+
+    private VerificationReport compareAll(Site site) throws IOException {
         List<VerificationReport.OfBucket> buckets = new ArrayList<>();
         try {
             announce(site);
@@ -590,11 +615,8 @@ public final class Replicator implements AutoCloseable {
                 Stream.concat(pendingDeletions.keySet().stream(), refusedNames().stream()).toList());
     }
 
-    private boolean isStrict(ContainerRef container) {
-        return sites.find()
-                .flatMap(site -> directory.findContainer(container).filter(entry -> site.isStrict(entry.name())
-                        || siteContext.selector().isStrict(site.name(), entry.account(), entry.name())))
-                .isPresent();
+    private boolean isOrdered(ContainerRef container) {
+        return directory.findContainer(container).map(entry -> rules.current().isOrdered(entry.name())).orElse(true);
     }
 
     /** Discards the cached peer state of a bucket after a role change. */

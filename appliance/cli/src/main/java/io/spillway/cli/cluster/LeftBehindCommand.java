@@ -129,8 +129,8 @@ public final class LeftBehindCommand extends ConsoleCommand {
     @Command(description = {"Restores divergent writes to their bucket as new objects. Run it on the primary.",
             "Keys that clients have overwritten or deleted since the failover are skipped and listed, with"
                     + " exit code 4.",
-            "Changes of tags, metadata and bucket settings are applied too. A delete needs its KEY, a permanent one"
-                    + " also --version-id.",
+            "Changes of tags, metadata and bucket settings are applied too. A delete is only listed: it needs its KEY, a"
+                    + " permanent one also --version-id.",
             "Name a KEY to restore a deleted object. Use --as to restore an object beside a newer one."},
             footer = {
                     "%nExamples:", "  spillway site divergent take photos --all",
@@ -172,7 +172,9 @@ public final class LeftBehindCommand extends ConsoleCommand {
                 bytes += page.bytes();
                 kept.addAll(page.kept());
                 if (page.next() != null) {
-                    wanted.putAll(Map.of("from", page.next(), "resolved", objects, "skipped", kept.size()));
+                    wanted.putAll(Map.of("from", page.next(), "resolved", objects, "skipped",
+                            kept.stream().filter(Kept::wasSelected).count()));
+                    answer.printNotice("%s so far: %,d, with %s".formatted(done, objects, new DataSize(bytes)));
                 }
             } while (page.next() != null);
         }

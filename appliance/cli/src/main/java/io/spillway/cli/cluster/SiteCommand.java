@@ -105,18 +105,53 @@ public final class SiteCommand extends ConsoleCommand {
                     description = "Buckets to replicate; * matches any text. May be repeated. Default: none of"
                             + " the default"
                             + " namespace, all of any other.") @Nullable List<String> patterns,
-            @Mixin SiteSettingsCommand.Consent consent, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
+            @Mixin BandwidthOptions limit, @Mixin SiteSettingsCommand.Consent consent,
+            @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
         try (AdminClient client = appliance.connect()) {
             boolean share = consent.isGiven(true);
-            var call = SiteCalls.add(name, endpoint, token, self, share, patterns == null ? List.of() : patterns);
+            var call = SiteCalls.add(name, endpoint, token, self, share, patterns == null ? List.of() : patterns,
+                    limit.toSettings());
             answer.print(client, call, site -> "site " + site.name() + " is now the secondary; "
                     + (site.patterns().isEmpty()
                             ? "select its buckets with: spillway site replicate --buckets 'raw-*'\n"
                             : "it receives the buckets that match " + String.join(", ", site.patterns()) + "\n")
-                    + SiteSettingsCommand.credentials(share));
+                    + formatLimit(site) + SiteSettingsCommand.credentials(share));
         }
         return ExitCode.DONE;
+    }
+
+    @Command(name = "limit", description = {"Limits the bandwidth of replication, always or in time windows.",
+            "Run it at the primary; the limit stays after a change of roles. A switchover and \"spillway site verify\""
+                    + " lift it while they wait for the backlog."},
+            footer = {
+                    "%nExamples:", "  spillway site limit --bandwidth 20MiB/s",
+                    "  spillway site limit --zone Europe/Paris \\",
+                    "      --bandwidth \"20MiB/s, 5MiB/s mon-fri 08:00-18:00\"",
+                    "  spillway site limit --bandwidth none"})
+    int limit(
+            @Parameters(paramLabel = "NAME", arity = "0..1",
+                    description = "The other site's name.") @Nullable String name,
+            @Mixin BandwidthOptions limit, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
+            throws Exception {
+        if (limit.toSettings().isEmpty()) {
+            throw new RefusedException("give a limit: --bandwidth RATE, or --bandwidth none");
+        }
+        try (AdminClient client = appliance.connect()) {
+            requireSite(client, name);
+            answer.print(client, SiteCalls.setRateLimit(limit.toSettings()),
+                    site -> site.bandwidth() == null ? "replication has no bandwidth limit\n" : formatLimit(site));
+        }
+        return ExitCode.DONE;
+    }
+
+    private static String formatLimit(SiteAnswer site) {
+        return site.describeLimit().map(limit -> "bandwidth limit: " + limit + "\n").orElse("");
+    }
+
+    private static String formatUnordered(SiteAnswer site) {
+        return formatBucketList("unordered, so that a failover may lack an earlier write",
+                Objects.requireNonNullElse(site.unordered(), List.of()));
     }
 
     @Command(name = "set-endpoint",
@@ -134,6 +169,7 @@ public final class SiteCommand extends ConsoleCommand {
             "Selects the buckets to replicate, replacing the previous selection.",
             "Existing objects are copied first, then each change. The secondary keeps its copy of a"
                     + " deselected bucket, and later deletes do not reach it.",
+            "The secondary shows a bucket's writes in their order. Only --unordered and --strict change that.",
             "--end excludes a bucket even if a pattern or policy selects it. Only --again includes it again.",
             "The same applies to buckets in which a policy deleted objects because the secondary keeps them"
                     + " (requires)."},
@@ -145,10 +181,11 @@ public final class SiteCommand extends ConsoleCommand {
             @Option(names = "--buckets", paramLabel = "PATTERN",
                     description = "Bucket names; * matches any text. May be repeated.") @Nullable List<String> patterns,
             @Option(names = "--strict", paramLabel = "PATTERN",
-                    description = "Selected buckets to replicate in strict order, such as backup repositories whose"
-                            + " index files"
-                            + " refer to data files. An object that cannot be sent blocks all later changes in"
-                            + " its bucket.") @Nullable List<String> strict,
+                    description = "Replicates these buckets in order again, after --unordered. May be"
+                            + " repeated.") @Nullable List<String> strict,
+            @Option(names = "--unordered", paramLabel = "BUCKET",
+                    description = "Lets later writes overtake slow or unreadable objects in this bucket. A failover can"
+                            + " then damage a backup repository. May be repeated.") @Nullable List<String> unordered,
             @Option(names = "--again", paramLabel = "BUCKET",
                     description = "Replicates this bucket again, after --end or after a policy relied on its copy."
                             + " Objects deleted"
@@ -163,11 +200,12 @@ public final class SiteCommand extends ConsoleCommand {
             Map<String, List<String>> buckets = new HashMap<>();
             Optional.ofNullable(patterns).ifPresent(given -> buckets.put("patterns", given));
             Optional.ofNullable(strict).ifPresent(given -> buckets.put("strict", given));
+            Optional.ofNullable(unordered).ifPresent(given -> buckets.put("unordered", given));
             Optional.ofNullable(again).ifPresent(given -> buckets.put("again", given));
             if (buckets.isEmpty() == (ended == null)) {
                 throw new RefusedException(ended == null
                         ? "specify the buckets to replicate with --buckets, or to stop replicating with --end"
-                        : "--end cannot be combined with --buckets, --strict or --again");
+                        : "--end cannot be combined with --buckets, --strict, --unordered or --again");
             }
             if (ended != null) {
                 answer.print(client, SiteCalls.endReplication(ended),
@@ -187,7 +225,8 @@ public final class SiteCommand extends ConsoleCommand {
             }
             answer.print(client, SiteCalls.replicate(buckets),
                     site -> "site " + site.name() + " gets the buckets " + String.join(", ", site.patterns())
-                            + "; see the progress with: spillway site status\n" + formatRetained(site));
+                            + "; see the progress with: spillway site status\n" + formatUnordered(site)
+                            + formatRetained(site));
         }
         return ExitCode.DONE;
     }
@@ -428,26 +467,24 @@ public final class SiteCommand extends ConsoleCommand {
                     + " may have newer data\n" + formatProblem(site);
         }
         StringBuilder text = new StringBuilder(switch (site.role()) {
-            case WRITES -> "this site is the primary; site " + site.name() + " is the secondary";
+            case WRITES -> "this site is the primary; " + site.describePeer() + " is the secondary";
             case HANDS_OVER -> "a failover is in progress between this site and site " + site.name();
-            case ALONE, FOLLOWS, RESTORED -> "site " + site.name() + " is the primary; this site is the secondary";
+            case ALONE, FOLLOWS, RESTORED -> site.describePeer() + " is the primary; this site is the secondary";
         }).append(hasCompletedInitialSync(site)
                 ? ", complete up to " + formatTime(site.complete())
                 : ", and is not complete yet")
                 .append('\n');
-        text.append(formatProblem(site));
+        text.append(formatLimit(site)).append(formatProblem(site));
         if (site.buckets().isEmpty()) {
             return text.append(site.patterns().isEmpty()
                     ? "no bucket is replicated; select buckets on the primary with: spillway site replicate\n"
                     : "no bucket matching " + String.join(" or ", site.patterns()) + " is replicated\n")
                     .append(formatUnreplicated(site)).append(formatRetained(site)).toString();
         }
-        TextTable table = new TextTable("BUCKET", "STATE", "LATE");
+        TextTable table = new TextTable("BUCKET", "STATE", "LATE", "ORDER");
         for (BucketAnswer bucket : site.buckets()) {
-            table.add(bucket.name(), !bucket.whole()
-                    ? "syncing"
-                    : bucket.lagMillis() > 1000 ? bucket.lagMillis() / 1000 + " s behind" : "up to date",
-                    bucket.late());
+            table.add(bucket.name(), bucket.describeState(lag -> lag.toSeconds() + " s"), bucket.late(),
+                    bucket.describeOrder());
         }
         text.append(table).append(formatUnreplicated(site)).append(formatRetained(site));
         if (site.left() > 0) {

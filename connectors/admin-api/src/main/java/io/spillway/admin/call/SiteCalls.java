@@ -29,9 +29,9 @@ public final class SiteCalls {
         return Call.post(SiteAnswer.InvitationAnswer.class, "/v1/site/invitations").with(fields);
     }
 
-    /** Without consent and patterns, the request is one that earlier releases accept too. */
+    /** Without consent, patterns and a limit, the request is one that earlier releases accept too. */
     public static Call<SiteAnswer> add(String name, String endpoint, String token, String self,
-            boolean shareCredentials, List<String> patterns) {
+            boolean shareCredentials, List<String> patterns, Map<String, String> limit) {
         Map<String, Object> fields = new HashMap<>(
                 Map.of("name", name, "endpoint", endpoint, "token", token, "self", self));
         if (shareCredentials) {
@@ -40,7 +40,12 @@ public final class SiteCalls {
         if (!patterns.isEmpty()) {
             fields.put("patterns", patterns);
         }
+        fields.putAll(limit);
         return Call.post(SiteAnswer.class, "/v1/site").with(fields);
+    }
+
+    public static Call<SiteAnswer> setRateLimit(Map<String, ?> fields) {
+        return Call.post(SiteAnswer.class, "/v1/site/limit").with(fields);
     }
 
     public static Call<SiteSettingsAnswer> settings(boolean compare) {

@@ -7,13 +7,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.ClusterId;
-import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.state.SecretStore;
 import io.spillway.cluster.api.state.StateKind;
@@ -99,12 +97,6 @@ public final class SealedSites implements SecretStore {
         /** Creates a newly paired site with no replication history. */
         public Site(String name, ClusterId id, List<URI> endpoints, Secret secret, Role role, long epoch) {
             this(name, id, endpoints, secret, role, epoch, List.of(), Instant.EPOCH, List.of());
-        }
-
-        /** Returns whether the bucket's changes must replicate in strict order. */
-        public boolean isStrict(ContainerName bucket) {
-            return strict.stream().anyMatch(pattern -> Pattern.matches(
-                    Pattern.quote(pattern).replace("*", "\\E.*\\Q"), bucket.localName()));
         }
 
         public Site withStrictOrder(List<String> patterns) {

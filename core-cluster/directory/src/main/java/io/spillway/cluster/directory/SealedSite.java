@@ -14,7 +14,7 @@ import io.spillway.cluster.api.name.ClusterId;
  * @param epoch increases with each role change; the higher epoch wins
  * @param buckets name patterns of the replicated buckets
  * @param complete the last recorded time up to which this site had every change
- * @param strict name patterns of the buckets whose changes must be applied in order
+ * @param strict name patterns of the only buckets that releases below format level 27 replicate in order
  */
 public record SealedSite(String name, ClusterId id, Optional<String> endpoint, SealedSecret secret, Role role,
         long epoch, List<String> buckets, Instant complete, List<String> strict) {

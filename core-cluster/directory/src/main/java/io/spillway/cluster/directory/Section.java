@@ -40,10 +40,14 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
  * @param omitsAfter present if changes to keys after this mark are left to later ranges. The receiver's initial sync
  *     must be exactly there, or it would never get those changes.
  * @param history the history of the changes, if the bucket has one; ignored below format level 26
+ * @param showAt present if the bucket would be in a state that never existed after this section. The receiver defers
+ *     it, and applies it together with the later sections that reach this position.
  */
 public record Section(List<Epoch> epochs, long from, long to, Instant complete, Optional<Stretch> stretch,
         Optional<Settings> settings, List<Item> items, Optional<List<Renamed>> renamed, Optional<Mark> omitsAfter,
-        Optional<SectionHistory> history) {
+        Optional<SectionHistory> history, Optional<Long> showAt) {
+    /** The maximum number of changes in a section. */
+    public static final int MAX_CHANGES = 1_000;
     /** Divergent versions wait for an operator's decision, so they are retained for a hundred years. */
     public static final Duration DIVERGENT_RETENTION = Duration.ofDays(36_500);
     /**
@@ -77,6 +81,9 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
 
     /** The lowest format level at which a site can store all of it. */
     public FormatLevel minimumLevel() {
+        if (showAt.isPresent()) {
+            return FormatLevel.V27;
+        }
         if (omitsAfter.isPresent() || encrypted()
                 .anyMatch(head -> Envelope.requiredLevel(head.attributes()) == FormatLevel.V25)
                 || settings.flatMap(Settings::documents).stream().flatMap(documents -> documents.entrySet().stream())
@@ -100,6 +107,14 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
     private static boolean hasLongSystemAttribute(ObjectAttributes attributes) {
         return attributes.headers().entrySet().stream().anyMatch(header -> header.getValue().length() > 2048
                 && !attributes.visible().headers().containsKey(header.getKey()));
+    }
+
+    /** Returns the object that an ordered bucket waits for. A section that names one is not to be sent. */
+    public Optional<Item.Late> blocker(Ask ask) {
+        return ask.order().isPresent() && from == to && stretch.isEmpty() && items.size() == 1
+                && items.getFirst() instanceof Item.Late late && !ask.retries(late)
+                        ? Optional.of(late)
+                        : Optional.empty();
     }
 
     /** Only settings, renames, edits and many parts make a section much longer than was asked for. */
@@ -228,12 +243,26 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
      * @param seeded the last slot of an unfinished initial sync
      * @param late the number of slots that await their data
      * @param complete as in {@link Section}
+     * @param deferredTo the end of the sections that wait for later ones, see {@link Section#showAt}
      */
     public record Standing(List<Epoch> epochs, long position, boolean whole, Optional<Mark> seeded, long late,
-            Instant complete) {
+            Instant complete, Optional<Long> deferredTo) {
         public Standing {
             epochs = List.copyOf(epochs);
         }
+
+        /** Returns the position at which the next section starts. */
+        public long received() {
+            return deferredTo.orElse(position);
+        }
+    }
+
+    /** What an ordered section does about a slot that changes again after the section's end. */
+    public enum Order {
+        /** The section has {@link Section#showAt}. */
+        DEFER,
+        /** The slot is late until its last change arrives, because one of the sites is below format level 27. */
+        MARK_LATE
     }
 
     /**
@@ -247,13 +276,21 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
      * @param most the section's maximum size in bytes, which one item may exceed
      * @param data the maximum object bytes to send before the section; a few objects are always allowed
      * @param mayOmit present if the section may have {@link Section#omitsAfter}
+     * @param order present if no change may become visible before an earlier one
+     * @param rewrites the result of an earlier search, which spares an ordered section most of its own
      */
     public record Ask(String follower, Standing there, List<LateSlot> again, Map<VersionId, String> unsendable,
-            Map<String, String> readable, int most, long data, Optional<Boolean> mayOmit) {
+            Map<String, String> readable, int most, long data, Optional<Boolean> mayOmit, Optional<Order> order,
+            Optional<Rewrites> rewrites) {
         public Ask {
             readable = Map.copyOf(readable);
             again = List.copyOf(again);
             unsendable = Map.copyOf(unsendable);
+        }
+
+        /** Returns whether a slot is late already, so that waiting for it would preserve no order. */
+        public boolean retries(Item item) {
+            return again.stream().anyMatch(late -> late.key().equals(item.key()) && late.slot().equals(item.slot()));
         }
     }
 

@@ -151,7 +151,7 @@ class OmittedBodiesTest extends ProtectedScenario {
             stream.applySection(bucket,
                     new Section(at.epochs(), at.position(), at.position() + 1, now(), Optional.empty(),
                             Optional.empty(), List.of(sentInline), Optional.empty(), Optional.empty(),
-                            Optional.empty()),
+                            Optional.empty(), Optional.empty()),
                     List.of());
         }
         stream.startWriting(bucket, 3, Optional.of(Section.SITE_FOLLOWER));

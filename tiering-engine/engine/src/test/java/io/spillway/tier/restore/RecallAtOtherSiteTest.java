@@ -44,7 +44,8 @@ class RecallAtOtherSiteTest extends RestoreScenario {
             var arrived = new Arrived(stat.version(), write, arriving.findUncommitted(bucket, write).stream().toList());
             stream.applySection(bucket,
                     new Section(at.epochs(), at.position(), at.position() + 1, now(), Optional.empty(),
-                            Optional.empty(), List.of(recalled), Optional.empty(), Optional.empty(), Optional.empty()),
+                            Optional.empty(), List.of(recalled), Optional.empty(), Optional.empty(), Optional.empty(),
+                            Optional.empty()),
                     List.of(arrived));
             stream.startWriting(bucket, 3, Optional.of(Section.SITE_FOLLOWER));
             assertThat(node.candidate("k").tieredTo()).isEmpty();

@@ -302,12 +302,6 @@ public final class PolicyRegistry implements PolicyVersions {
                 .isPresent();
     }
 
-    /** Whether the bucket's policy replicates every change to the site in order. */
-    public boolean isStrict(String account, String container, String site) {
-        return governingPolicy(account, container).map(PolicyVersion::policy)
-                .filter(policy -> policy.strict() && replicatesTo(policy, site)).isPresent();
-    }
-
     private Optional<String> unknownSiteProblem(Policy policy) {
         Map<String, String> named = new LinkedHashMap<>();
         policy.replicate().ifPresent(site -> named.put(site, "\"replicate: " + site + "\""));

@@ -171,6 +171,10 @@ public enum AlarmKind {
     SITE_RESTORED(CRITICAL, "site $1, restored", "/sites",
             "this site was restored, and refuses writes because site $1$N may be newer",
             "Promote that site, or run spillway site remove here"),
+    SITE_BLOCKED(CRITICAL, "site $1, blocked buckets", "/sites",
+            "an unreadable object stops a bucket's replication to site $1$N: a failover would lose its later changes",
+            "Repair, overwrite or delete the object that spillway site status names, or let its bucket off with spillway"
+                    + " site replicate --unordered"),
     SITE_LATE_OBJECTS(CRITICAL, "site $1, late objects", "/sites",
             "replication with site $1$N is behind: a failover would lose changes",
             "Check the other site, and the network to it"),

@@ -48,6 +48,7 @@ import io.spillway.cluster.directory.container.setting.NotificationTable;
 import io.spillway.cluster.directory.container.setting.SettingTable;
 import io.spillway.cluster.directory.container.setting.TagTable;
 import io.spillway.cluster.directory.container.site.ChangeTable;
+import io.spillway.cluster.directory.container.site.DeferredSections;
 import io.spillway.cluster.directory.container.site.DivergentReplay;
 import io.spillway.cluster.directory.container.site.DivergentTable;
 import io.spillway.cluster.directory.container.site.ReplicationCommands;
@@ -125,7 +126,9 @@ public final class ContainerApplier {
             case UpkeepCommand.IndexFileTimes _ -> FileTimeTable.backfill(tx);
             case UpkeepCommand.IndexChunks _ -> ReverseDirectoryTable.backfill(tx);
             case UpkeepCommand.FillTotals _ -> TotalTables.backfill(tx);
-            case ObjectCommand.AbandonWrite abandon -> WriteTable.abandon(tx, abandon);
+            case ObjectCommand.AbandonWrite abandon -> DeferredSections.end(tx.file()).isPresent()
+                    ? new Outcome.Refused(new Refusal.WriteMismatch("a deferred section may need the write"))
+                    : WriteTable.abandon(tx, abandon);
             case ObjectCommand.DeleteObject delete -> ObjectCommands.delete(tx, delete);
             case ObjectCommand.ReplaceAttributes replace -> ObjectCommands.replaceAttributes(tx, replace);
             case ObjectCommand.SetObjectAcl acl -> ObjectCommands.setAcl(tx, acl);

@@ -56,6 +56,7 @@ import io.spillway.cluster.directory.Holding;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.OpenUploads;
+import io.spillway.cluster.directory.Rewrites;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.LateSlot;
 import io.spillway.cluster.directory.WriteId;
@@ -124,6 +125,9 @@ public interface ContainerReads extends HistoryReads {
 
     /** Returns the next replication batch for the peer site, or empty if the peer is up to date. */
     Optional<Section> section(Section.Ask ask);
+
+    /** Finds the changes between two positions whose slots were written again. From format level 27. */
+    Rewrites rewrites(long from, long to);
 
     /** Returns the replication progress of a site replica. */
     Section.Standing streamed();

@@ -59,6 +59,7 @@ import io.spillway.cluster.directory.DivergentChange;
 import io.spillway.cluster.directory.Holding;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.ObjectVersion;
+import io.spillway.cluster.directory.Rewrites;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.LateSlot;
 import io.spillway.cluster.directory.WriteId;
@@ -92,6 +93,7 @@ import io.spillway.cluster.directory.container.site.ChangeTable;
 import io.spillway.cluster.directory.container.site.DivergentTable;
 import io.spillway.cluster.directory.container.site.ReplicationProgressRow;
 import io.spillway.cluster.directory.container.site.SectionBuilder;
+import io.spillway.cluster.directory.container.site.SectionOrder;
 import io.spillway.cluster.directory.container.site.SlotDigest;
 import io.spillway.cluster.directory.container.version.FileTimeTable;
 import io.spillway.cluster.directory.container.version.Listings;
@@ -241,6 +243,11 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
     @Override
     public Optional<Section> section(Section.Ask ask) {
         return SectionBuilder.buildNext(file, ask);
+    }
+
+    @Override
+    public Rewrites rewrites(long from, long to) {
+        return SectionOrder.findRewrites(file, from, to);
     }
 
     @Override

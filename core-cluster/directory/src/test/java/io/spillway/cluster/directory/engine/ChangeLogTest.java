@@ -267,7 +267,8 @@ class ChangeLogTest {
                         <Expiration><Days>3</Days></Expiration></Rule></LifecycleConfiguration>""", SmallObjects.STAY)),
                 List.of(), Optional.empty(), Optional.empty(), Optional.empty());
         directory.stream().applySection(follows, new Section(List.of(), 0, 1, Instant.now(), Optional.empty(),
-                Optional.of(settings), List.of(), Optional.empty(), Optional.empty(), Optional.empty()), List.of());
+                Optional.of(settings), List.of(), Optional.empty(), Optional.empty(), Optional.empty(),
+                Optional.empty()), List.of());
 
         assertThat(directory.lifecycleDeadlines(follows).orElseThrow().expiration("k", 1, Map.of(), Instant.now()))
                 .isPresent();

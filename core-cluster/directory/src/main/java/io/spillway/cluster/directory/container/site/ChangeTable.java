@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 public final class ChangeTable {
     private static final RowWrite INSERT = RowWrite.insertInto("INSERT", "change", 14);
     /** No client makes these changes, so a newer version that never came from a lost site is still awaited. */
-    private static final Set<Change.Kind> MAINTENANCE_KINDS = Set.of(Change.Kind.TIERED, Change.Kind.RELEASED,
+    static final Set<Change.Kind> MAINTENANCE_KINDS = Set.of(Change.Kind.TIERED, Change.Kind.RELEASED,
             Change.Kind.RECALLED, Change.Kind.RESTORING, Change.Kind.RESTORED, Change.Kind.STORED);
 
     private static final byte[] NONE = {};
@@ -52,7 +52,7 @@ public final class ChangeTable {
     /** The slot kinds are: unversioned, the null version, and a version with a public ID. */
     private static final int UNVERSIONED_SLOT = 0;
     private static final int NULL_SLOT = 1;
-    private static final int NAMED_SLOT = 2;
+    static final int NAMED_SLOT = 2;
     private static final String SELECT_FOLLOWER = "SELECT name, position, dropped, points, crc FROM follower ";
     /** This value of the {@code dropped} column marks a frozen site replica instead of a log position. */
     private static final int FROZEN_REPLICA_CODE = 2;
@@ -255,8 +255,9 @@ public final class ChangeTable {
                 .ifPresent(slow -> store(tx, new Follower(name, slow.position, true, slow.points)));
     }
 
-    /** Drops all followers, because their positions are no longer valid. */
+    /** Drops all followers and deferred sections, because their positions are no longer valid. */
     public static void dropAllFollowers(Transaction tx) {
+        DeferredSections.discard(tx);
         followers(tx.file()).forEach(follower -> dropFollower(tx, follower.name, Long.MAX_VALUE));
     }
 
@@ -310,6 +311,9 @@ public final class ChangeTable {
     }
 
     public static void freezeReplica(Transaction tx, String name) {
+        if (name.equals(Section.SITE_FOLLOWER)) {
+            DeferredSections.discard(tx);
+        }
         boolean boundsPacks = name.equals(Section.SHARED_PACKS) && tx.header().level.isAtLeast(FormatLevel.V27);
         tx.file().updateChecked("INSERT OR REPLACE INTO follower VALUES (?,?,?,?,?)", FROZEN_PREFIX + name,
                 boundsPacks ? PackTable.nextId(tx.file()) : tx.header().lastChange, FROZEN_REPLICA_CODE,

@@ -62,6 +62,7 @@ import io.spillway.cluster.directory.container.setting.LifecycleTable;
 import io.spillway.cluster.directory.container.setting.NotificationTable;
 import io.spillway.cluster.directory.container.setting.SettingTable;
 import io.spillway.cluster.directory.container.setting.TagTable;
+import io.spillway.cluster.directory.container.site.SectionBuilder.SlotKey;
 import io.spillway.cluster.directory.container.version.Listings;
 import io.spillway.cluster.directory.container.version.NoncurrentTable;
 import io.spillway.cluster.directory.container.version.ObjectCommands;
@@ -83,6 +84,8 @@ public final class ReplicationCommands {
     private ReplicationProgressRow replicationProgress;
     /** Present while applying a section whose replaced versions go into the history. */
     private Optional<SectionHistory> history = Optional.empty();
+    /** Whether deferred sections have changed the bucket since the receiver asked for this section's data. */
+    private boolean followsDeferred;
 
     private ReplicationCommands(Transaction tx, List<Arrived> arrivedVersions, Graces graces,
             ReplicationProgressRow replicationProgress) {
@@ -94,11 +97,37 @@ public final class ReplicationCommands {
 
     /** Applies a section if it matches the container's position. It always returns the replication progress. */
     public static Outcome applyReplicated(Transaction tx, TakeSection command) {
-        ReplicationProgressRow stream = ReplicationProgressRow.load(tx.file());
-        if (tx.header().state == Header.State.FOLLOWING && canApply(tx, command.section(), stream)) {
-            new ReplicationCommands(tx, command.arrived(), command.graces(), stream).applyReplicated(command.section());
+        if (tx.header().state == Header.State.FOLLOWING) {
+            ReplicationProgressRow stream = ReplicationProgressRow.load(tx.file());
+            if (DeferredSections.areContinuedBy(tx, command.section())) {
+                deferOrApply(tx, command, stream);
+            } else if (canApply(tx, command.section(), stream)) {
+                DeferredSections.discard(tx);
+                deferOrApply(tx, command, stream);
+            }
         }
         return new Outcome.Stands(ReplicationProgressRow.progress(tx.file(), tx.header()));
+    }
+
+    /** An initial sync defers nothing, because the bucket has no state worth keeping until its last section. */
+    private static void deferOrApply(Transaction tx, TakeSection command, ReplicationProgressRow stream) {
+        if (stream.initialSyncDone() && DeferredSections.defer(tx, command)) {
+            return;
+        }
+        long shown = tx.header().lastChange;
+        while (tx.header().lastChange < command.section().from()) {
+            var earlier = DeferredSections.find(tx.file(), tx.header().lastChange).orElseThrow();
+            apply(tx, earlier.section(), earlier.arrived(), command.graces(), shown);
+        }
+        DeferredSections.discard(tx);
+        apply(tx, command.section(), command.arrived(), command.graces(), shown);
+    }
+
+    /** @param shown the position of the bucket when the section was received */
+    private static void apply(Transaction tx, Section section, List<Arrived> arrived, Graces graces, long shown) {
+        var commands = new ReplicationCommands(tx, arrived, graces, ReplicationProgressRow.load(tx.file()));
+        commands.followsDeferred = section.from() > shown;
+        commands.applyReplicated(section);
     }
 
     private static boolean canApply(Transaction tx, Section section, ReplicationProgressRow stream) {
@@ -312,8 +341,10 @@ public final class ReplicationCommands {
                 .map(pointer -> remote
                         && PackTable.get(tx.file(), MetachunkTable.packIdOf(tx.file(), row.rawId())).object()
                                 .equals(pointer.object()))
-                // A version in this site's own target stays there, unless the peer has sent its data.
-                .orElse(!remote || version.body().isEmpty() && !arrivedVersions.containsKey(version.version()));
+                // A version in this site's own target stays there, unless the peer has sent its data. A deferred
+                // section may have replaced its data by a pointer, though, which the peer has recalled since.
+                .orElse(!remote || version.body().isEmpty() && !arrivedVersions.containsKey(version.version())
+                        && !followsDeferred);
     }
 
     /** Replaces a version's data location, and records the old data as garbage. */
@@ -347,14 +378,16 @@ public final class ReplicationCommands {
             return Optional.empty();
         }
         Arrived bytes = arrivedVersions.get(version.version());
-        if (bytes == null) {
+        // A deferred section may have committed the write, whose metachunks then belong to the version.
+        if (bytes == null || WriteTable.refuseCommit(WriteTable.state(tx.file(), bytes.write())).isPresent()) {
             return Optional.of("its bytes have not come");
         }
         byte[] from = Ids.toBytes(bytes.write());
-        bytes.unstaged().forEach(metachunk -> MetachunkTable.insert(tx, from, from, metachunk));
+        if (!bytes.unstaged().isEmpty() && MetachunkTable.extentOf(tx.file(), from).count() == 0) {
+            bytes.unstaged().forEach(metachunk -> MetachunkTable.insert(tx, from, from, metachunk));
+        }
         Extent extent = MetachunkTable.extentOf(tx.file(), from);
-        if (WriteTable.refuseCommit(WriteTable.state(tx.file(), bytes.write())).isPresent()
-                || !extent.isComplete(version.head().storedSize())
+        if (!extent.isComplete(version.head().storedSize())
                 || extent.inFiles() != (version.pointer().isPresent() ? 0 : extent.count())
                 // Positions sent before the version moved belong to another remote object.
                 || version.pointer().filter(pointer -> !MetachunkTable.beginsWith(tx.file(), from, pointer.first()))
@@ -457,8 +490,6 @@ public final class ReplicationCommands {
         }
     }
 
-    private record SlotKey(ObjectKey key, VersionId slot) {}
-
     private static List<VersionRow> listVersionsAfter(Transaction tx, Optional<Mark> after) {
         return after.isEmpty()
                 ? Listings.listVersionRows(tx.file(), new byte[0], KeyRange.afterAllKeys(), PAGE_SIZE)
@@ -547,16 +578,15 @@ public final class ReplicationCommands {
 
     private static Set<SlotKey> slotsOf(List<Change> changes) {
         Set<SlotKey> places = new LinkedHashSet<>();
-        changes.forEach(change -> change.slot()
-                .ifPresent(slot -> places.add(new SlotKey(slot.key(), slot.publicId().orElse(VersionId.NULL)))));
+        changes.forEach(change -> change.slot().map(SlotKey::of).ifPresent(places::add));
         return places;
     }
 
     private static void setAsideChanged(Transaction tx, Set<SlotKey> places, long since) {
         List<VersionRow> divergent = new ArrayList<>();
         for (SlotKey place : places) {
-            ReplicationProgressRow.markLate(tx, place.key, place.slot, "it was changed at both sites");
-            VersionTable.findRow(tx.file(), place.key, place.slot).filter(row -> row.value().stamp() > since)
+            ReplicationProgressRow.markLate(tx, place.key(), place.slot(), "it was changed at both sites");
+            VersionTable.findRow(tx.file(), place.key(), place.slot()).filter(row -> row.value().stamp() > since)
                     .ifPresent(row -> {
                         if (row.isMarker()) {
                             row.delete(tx);
@@ -566,7 +596,7 @@ public final class ReplicationCommands {
                     });
         }
         ExpiredTable.setAsideDivergent(tx, divergent);
-        places.forEach(place -> resolveCurrent(tx, place.key));
+        places.forEach(place -> resolveCurrent(tx, place.key()));
     }
 
     /** Reads all versions and delete markers, a page at a time. */
@@ -589,6 +619,7 @@ public final class ReplicationCommands {
                     : new Outcome.Refused(new Refusal.NoSuchContainer());
         }
         header.state = Header.State.OPEN;
+        DeferredSections.discard(tx);
         ReplicatedHistory.promote(tx);
         if (ContainerSchema.FORMAT.levelOf(tx.file()).isAtLeast(FormatLevel.V24)) {
             // What the other site has imported is older than this site's last policy run, so the next run has to be a

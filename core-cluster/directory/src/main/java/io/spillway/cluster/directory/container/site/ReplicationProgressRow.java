@@ -53,7 +53,8 @@ public record ReplicationProgressRow(long highestStamp, boolean initialSyncDone,
     public static Standing progress(Database file, Header header) {
         ReplicationProgressRow stream = load(file);
         return new Standing(EpochTable.allEpochs(file), header.lastChange, stream.initialSyncDone,
-                Optional.ofNullable(stream.seeded), countLate(file), Instant.ofEpochMilli(stream.complete));
+                Optional.ofNullable(stream.seeded), countLate(file), Instant.ofEpochMilli(stream.complete),
+                DeferredSections.end(file));
     }
 
     static void markLate(Transaction tx, ObjectKey key, VersionId slot, String reason) {

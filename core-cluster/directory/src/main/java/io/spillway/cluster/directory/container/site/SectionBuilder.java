@@ -15,6 +15,7 @@ import java.util.Set;
 
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.ChangeLog.Mark;
+import io.spillway.cluster.api.change.ChangeLog.Slot;
 import io.spillway.cluster.api.digest.Digests;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
@@ -55,7 +56,7 @@ import io.spillway.cluster.directory.sqlite.Database;
 /** Builds the next replication section for the peer site from one consistent state of the file. */
 public final class SectionBuilder {
     /** The maximum number of changes, and of slots, read for one section. */
-    private static final int MAX_ROWS = 1_000;
+    private static final int MAX_ROWS = Section.MAX_CHANGES;
     /** The encoded size of a plain object with all checksums, without its key and data. */
     private static final int PLAIN_ITEM_BYTES = 1_000;
     /** This many objects are sent in parallel before a section, whatever their size. */
@@ -86,14 +87,21 @@ public final class SectionBuilder {
     private long transferBytes;
     private int transferCount;
     private Optional<Mark> omitsAfter = Optional.empty();
+    private Optional<Long> showAt = Optional.empty();
+    /** The first object that an ordered section cannot do without, and cannot send now. */
+    private Optional<Item> blocker = Optional.empty();
 
-    private record SlotKey(ObjectKey key, VersionId slot) {}
+    record SlotKey(ObjectKey key, VersionId slot) {
+        static SlotKey of(Slot changed) {
+            return new SlotKey(changed.key(), changed.publicId().orElse(VersionId.NULL));
+        }
+    }
 
     private SectionBuilder(Database file, Ask request) {
         this.file = file;
         this.header = Header.load(file);
         this.request = request;
-        this.history = new ReplicatedHistory.Outgoing(file, header, request.there().position());
+        this.history = new ReplicatedHistory.Outgoing(file, header, request.there().received());
         this.hasRenames = Renames.hasRenames(file);
         this.hasSlotsWithoutData = ReplicationProgressRow.countLate(file) > 0;
         this.sendsPointers = !request.readable().isEmpty() && ChangeTable.followers(file).stream()
@@ -108,7 +116,7 @@ public final class SectionBuilder {
             Optional<Section> next = new SectionBuilder(file,
                     new Ask(request.follower(), request.there(), request.again(), request.unsendable(),
                             request.readable(), maxBytes,
-                            request.data(), request.mayOmit()))
+                            request.data(), request.mayOmit(), request.order(), request.rewrites()))
                     .buildNext();
             // A limit of 1 leaves one item, and 0 only the settings.
             int least = next.filter(section -> section.settings().isPresent() && !section.items().isEmpty()).isPresent()
@@ -126,7 +134,7 @@ public final class SectionBuilder {
     /** Returns a slot's version for a site that lacks it, or empty if it is missing or damaged. */
     public static Optional<Item.Version> exportVersion(Database file, ObjectKey key, VersionId slot) {
         Ask all = new Ask("", ReplicationProgressRow.progress(file, Header.load(file)), List.of(), Map.of(), Map.of(),
-                Integer.MAX_VALUE, 0, Optional.empty());
+                Integer.MAX_VALUE, 0, Optional.empty(), Optional.empty(), Optional.empty());
         SectionBuilder sections = new SectionBuilder(file, all);
         return VersionTable.findRow(file, key, slot).map(sections::toItem).filter(Item.Version.class::isInstance)
                 .map(Item.Version.class::cast);
@@ -138,7 +146,7 @@ public final class SectionBuilder {
         if (follower.isEmpty()) {
             return Optional.empty();
         }
-        long from = request.there().position();
+        long from = request.there().received();
         if (header.state == Header.State.FOLLOWING && !ReplicationProgressRow.load(file).initialSyncDone()) {
             // A replica that never finished its initial sync cannot be a source.
             return Optional.empty();
@@ -163,23 +171,52 @@ public final class SectionBuilder {
                             Optional.of(addRange(Optional.empty()))));
         }
         List<Change> changes = ChangeTable.listAfter(file, from, MAX_ROWS);
-        long to = changes.size() < MAX_ROWS ? header.lastChange : changes.getLast().position();
+        return buildFrom(changes, changes.size() < MAX_ROWS ? header.lastChange : changes.getLast().position());
+    }
+
+    /** @param end the position at which the section ends if all these changes fit */
+    private Optional<Section> buildFrom(List<Change> changes, long end) {
+        long from = request.there().received();
+        var order = new SectionOrder(file, request.order().isPresent() ? changes : List.of(), request.rewrites());
+        boolean marksLate = request.order().equals(Optional.of(Section.Order.MARK_LATE));
         boolean settings = false;
+        int taken = 0;
         for (Change change : changes) {
-            if (isFull()) {
-                to = change.position() - 1;
+            // A peer that cannot defer a section gets as much as fits, so that fewer slots are late there.
+            if (marksLate && order.showAt(change.position() - 1).isPresent() ? bytes >= request.most() : isFull()) {
                 break;
             }
-            settings |= change.slot().isEmpty();
             // Counted, so that the smallest section holds the settings alone.
             bytes += change.slot().isEmpty() ? 1 : 0;
             bytes += history.add(change);
-            change.slot()
-                    .ifPresent(slot -> addChangedSlot(change.kind(), slot.key(),
-                            slot.publicId().orElse(VersionId.NULL)));
+            if (order.postpone(change)) {
+                change.slot().map(Slot::key).ifPresent(this::addRenames);
+                bytes += marksLate ? change.slot().map(slot -> sizeOfPlainItem(slot.key())).orElse(0) : 0;
+            } else {
+                settings |= change.slot().isEmpty();
+                change.slot().map(SlotKey::of)
+                        .ifPresent(slot -> addChangedSlot(change.kind(), slot.key(), slot.slot()));
+            }
+            if (ChangeTable.MAINTENANCE_KINDS.contains(change.kind())) {
+                // No client has made this change, so none can depend on it.
+                blocker = Optional.empty();
+            } else if (blocker.isPresent()) {
+                return taken == 0
+                        ? Optional.of(assembleSection(from, Optional.empty(), Optional.empty()))
+                        : new SectionBuilder(file, request).buildFrom(changes.subList(0, taken), change.position() - 1);
+            }
+            taken++;
         }
+        long to = taken < changes.size() ? changes.get(taken).position() - 1 : end;
         if (to == header.lastChange) {
             request.again().stream().takeWhile(_ -> !isFull()).forEach(late -> addSlot(late.key(), late.slot()));
+        } else if (marksLate) {
+            order.postponedBeyond(to).forEach(slot -> items.add(new Item.Late(slot.key(), slot.slot(),
+                    "it has changed again, and its last change has not arrived yet")));
+        } else if (request.order().isPresent() && taken > 0) {
+            order.endAfter(changes.get(taken - 1), changes.stream().skip(taken).findFirst());
+            renamed.values().forEach(version -> order.waitFor(version.stamp()));
+            showAt = order.showAt(to);
         }
         Optional<Stretch> stretch = request.there().whole() || to < header.lastChange || isFull()
                 ? Optional.empty()
@@ -206,16 +243,21 @@ public final class SectionBuilder {
     }
 
     private Section assembleSection(long to, Optional<Settings> settings, Optional<Stretch> stretch) {
+        long from = request.there().received();
+        List<Epoch> epochs = EpochTable.allEpochs(file);
+        if (blocker.isPresent()) {
+            return new Section(epochs, from, from, Instant.EPOCH, Optional.empty(), Optional.empty(),
+                    List.of(blocker.get()), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+        }
         // Nothing has happened between the last change and now.
         Instant complete = Instant
                 .ofEpochMilli(to == header.lastChange ? header.lastOperationMillis : ChangeTable.timeOf(file, to));
-        List<Epoch> epochs = EpochTable.allEpochs(file);
         // A former primary may have changed its settings alone.
         boolean rejoins = !request.there().epochs().equals(epochs) && DivergentTable.tableExists(file);
-        return new Section(epochs, request.there().position(), to, complete, stretch,
+        return new Section(epochs, from, to, complete, stretch,
                 rejoins ? Optional.of(loadBucketSettings(file, header)) : settings, items,
                 renamed.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(renamed.values())), omitsAfter,
-                history.upTo(to));
+                history.upTo(to), showAt);
     }
 
     /**
@@ -267,15 +309,17 @@ public final class SectionBuilder {
 
     private void addSlot(ObjectKey key, VersionId slot, Optional<VersionRow> row) {
         if (addedSlots.add(new SlotKey(key, slot))) {
-            Item item = hasSlotsWithoutData && ReplicationProgressRow.isLate(file, key, slot)
+            boolean lateHere = hasSlotsWithoutData && ReplicationProgressRow.isLate(file, key, slot);
+            Item item = lateHere
                     ? new Item.Late(key, slot,
                             "neither site has the complete object: the primary never received its data")
                     : row.map(this::toItem).orElseGet(() -> new Item.Gone(key, slot));
             items.add(item);
             bytes += sizeOf(item);
-            if (hasRenames) {
-                addRenames(key);
+            if (item instanceof Item.Late && request.order().isPresent() && !lateHere && !request.retries(item)) {
+                blocker = blocker.or(() -> Optional.of(item));
             }
+            addRenames(key);
             if (item instanceof Item.Version version && version.body().isEmpty()) {
                 transferCount++;
                 bytes += LOCATION_RESERVE_BYTES;
@@ -293,8 +337,8 @@ public final class SectionBuilder {
     private void addRenames(ObjectKey key) {
         long bound = bytes + request.most() / 4L;
         Deque<ObjectKey> keys = new ArrayDeque<>(List.of(key));
-        while (!keys.isEmpty()) {
-            for (Section.Renamed left : Renames.renamesFrom(file, keys.remove(), request.there().position())) {
+        while (hasRenames && !keys.isEmpty()) {
+            for (Section.Renamed left : Renames.renamesFrom(file, keys.remove(), request.there().received())) {
                 if (bytes <= bound && renamed.putIfAbsent(left.version(), left) == null) {
                     bytes += Cbor.encode(left).length;
                     keys.add(left.key());
@@ -317,9 +361,13 @@ public final class SectionBuilder {
         return item instanceof Item.Version version && version.head().attributes().equals(ObjectAttributes.NONE)
                 && version.pointer().isEmpty() && version.origin().isEmpty() && version.head().partSizes().isEmpty()
                 && version.head().tags().equals(Tags.NONE)
-                        ? PLAIN_ITEM_BYTES + 3 * version.key().value().length()
+                        ? sizeOfPlainItem(version.key())
                                 + version.body().map(body -> (int) body.length()).orElse(0)
                         : Cbor.encode(item, Item.class).length;
+    }
+
+    private static int sizeOfPlainItem(ObjectKey key) {
+        return PLAIN_ITEM_BYTES + 3 * key.value().length();
     }
 
     private Item toItem(VersionRow row) {

@@ -28,6 +28,7 @@ import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.container.backup.BackupIncrement;
 import io.spillway.cluster.directory.container.backup.ContainerRestore;
 import io.spillway.cluster.directory.container.backup.InlineBodies;
+import io.spillway.cluster.directory.container.site.DeferredSections;
 import io.spillway.cluster.directory.engine.replica.DirectoryDiskSpace;
 import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import io.spillway.cluster.directory.namespace.NamespaceExtract;
@@ -160,6 +161,9 @@ public final class DirectoryBackups implements ContainerBackups, NamespaceBackup
         try {
             if (compact && target.isPresent() && !(inline instanceof InlineObjects.None)) {
                 InlineBodies.omitMoved(copy, target.get());
+            }
+            if (!(inline instanceof InlineObjects.All)) {
+                DeferredSections.stripFromBackup(copy);
             }
             if (inline instanceof InlineObjects.Unheld rule) {
                 InlineBodies.stripFromBackup(copy, rule, router.level());

@@ -28,6 +28,7 @@ import io.spillway.cluster.directory.DivergentChange;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.Rewrites;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.Ask;
 import io.spillway.cluster.directory.Section.Check;
@@ -106,6 +107,10 @@ public final class DirectoryStream {
             addFollower(container, ask.follower());
         }
         return router.read(container, reads -> reads.section(ask));
+    }
+
+    public Rewrites findRewrites(ContainerRef container, long from, long to) throws ObjectStoreException {
+        return router.read(container, reads -> reads.rewrites(from, to));
     }
 
     private Outcome propose(ContainerCommand command) {
