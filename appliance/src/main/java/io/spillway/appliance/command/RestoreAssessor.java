@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 import io.spillway.appliance.node.NodeRestore;
+import io.spillway.appliance.node.RestoreProblems;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.verdict.Assessment;
 import io.spillway.cluster.api.verdict.AuditClaims;
@@ -43,6 +44,11 @@ record RestoreAssessor(NodeRestore.RestoreResult restored, Instant now) {
                     ? allPacks
                     : new Result.Failed("packs are missing or damaged in target "
                             + String.join(", ", restored.doubtful().keySet()));
+        }
+        if (check.equals(AuditClaims.NO_LOSS_YET)) {
+            return AuditClaims.RESTORED.checks().stream().map(this::result)
+                    .filter(result -> !(result instanceof Result.Passed)).findFirst()
+                    .orElseGet(() -> new Result.Passed(now, 1, 1));
         }
         if (check.equals(AuditClaims.READ)) {
             return read(packs);

@@ -25,11 +25,13 @@ import io.spillway.appliance.configuration.NodeConfiguration;
 import io.spillway.appliance.node.NodeRestore;
 import io.spillway.appliance.node.OutgoingConnections;
 import io.spillway.appliance.node.ReadOnlyView;
+import io.spillway.appliance.node.RestoreProblems;
 import io.spillway.appliance.node.VaultConnection;
 import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.Confirmation;
 import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cli.common.MomentConverter;
+import io.spillway.cli.text.Paragraph;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cli.tiering.TargetOptions;
 import io.spillway.cluster.api.account.CredentialsException;
@@ -39,9 +41,11 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.restore.RebuildResult;
 import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.verdict.Assessment;
 import io.spillway.cluster.api.verdict.AuditClaims;
 import io.spillway.keys.RecoveryKey;
+import io.spillway.tier.restore.Restore;
 import io.spillway.tier.restore.Restore.PlainBackups;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.keys.RecoveredKeys.MissingKeyPolicy;
@@ -63,6 +67,8 @@ import picocli.CommandLine.Spec;
                 + " a restore would stop the surviving nodes from writing to the target.",
         "The data directory must be empty. After confirmation, the restore takes over all targets, so that"
                 + " the old appliance can no longer change them.",
+        "If the backups are large, it ends once the node can serve its smallest buckets. The node restores and checks"
+                + " the rest as the job \"restore\", whose verdict \"spillway job wait restore\" gives.",
         "--rehearse only reads the targets, and is safe while the appliance runs. It reports what a restore"
                 + " would recover and how long it would take, and verifies a sample of the packs.",
         "--read-only opens the backups beside the running appliance, for S3 reads and exports, and changes"
@@ -140,6 +146,11 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                     + " others follow.")
     private List<String> buckets = new ArrayList<>();
 
+    @Option(names = "--wait", negatable = true,
+            description = "Restore and check all buckets before ending, or with --no-wait, end as soon as the node can"
+                    + " serve (default: wait only if the backups are small).")
+    private Optional<Boolean> waits = Optional.empty();
+
     @Spec
     private CommandSpec command = CommandSpec.create();
 
@@ -181,7 +192,7 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
             try (RestoreWatch watch = new RestoreWatch(name, err());
                     VaultConnection vault = VaultConnection.open(configuration.encryption())) {
                 restored = new NodeRestore(configuration, vault.masterKeys(), watch, Clock.systemUTC())
-                        .withBuckets(wanted).run(from,
+                        .withBuckets(wanted).withEnding(ending()).run(from,
                                 new NodeRestore.SuppliedKeys(masterKey, recovery, formerKeys,
                                         withoutRecoveryKey ? MissingKeyPolicy.ACCEPTED : MissingKeyPolicy.REFUSED,
                                         trustPlainBackups ? PlainBackups.TRUSTED : PlainBackups.REFUSED),
@@ -189,7 +200,11 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                 moved = watch.summary();
             }
             Assessment assessment = new RestoreAssessor(restored, Instant.now())
-                    .assess(rehearse ? AuditClaims.RESTORABLE : AuditClaims.RESTORED);
+                    .assess(rehearse
+                            ? AuditClaims.RESTORABLE
+                            : restored.report().rebuilt().unfinished().isEmpty()
+                                    ? AuditClaims.RESTORED
+                                    : AuditClaims.SERVING);
             RestoreAnswer result = toAnswer(restored, assessment, from.branchNotes(),
                     Duration.ofNanos(System.nanoTime() - begun).minus(restored.packs().readingTime()).toSeconds() + 1);
             answer.print(AdminClient.write(result), () -> formatSummary(result, node.data(), moved));
@@ -223,6 +238,14 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(command.commandLine(), "--buckets: " + e.getMessage());
         }
+    }
+
+    private Restore.Ending ending() {
+        // The restored node sees only the current branch.
+        return branch.isPresent()
+                ? Restore.Ending.WHOLE
+                : waits.map(all -> all ? Restore.Ending.WHOLE : Restore.Ending.EARLY)
+                        .orElse(Restore.Ending.EARLY_IF_LARGE);
     }
 
     private boolean isSelective() {
@@ -259,12 +282,15 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                         .toList(),
                 rebuilt.totals().objects(), rebuilt.totals().bytes(), rebuilt.totals().lost(),
                 rebuilt.totals().lostBytes(), restored.lostList().map(Path::toString).orElse(null), problems,
-                assessment.holds(), rehearse, seconds, restored.report().settingsAsOf().orElse(null),
+                assessment.holds() && rebuilt.unfinished().isEmpty(), rehearse, seconds,
+                restored.report().settingsAsOf().orElse(null),
                 List.copyOf(restored.report().reach().fenced().keySet()),
                 Stream.of(isSelective() ? List.of("only the named buckets were read") : List.<String>of(), branches,
                         RestoreProblems.notes(restored)).flatMap(List::stream).toList(),
                 restored.view().map(ReadOnlyView::safeUntil).orElse(null),
-                earnsReceipt(restored) ? restored.receipt() : null, AssessmentAnswer.of(assessment));
+                earnsReceipt(restored) ? restored.receipt() : null, AssessmentAnswer.of(assessment),
+                rebuilt.unfinished().stream().map(bucket -> new RestoreAnswer.Unfinished(bucket.name().value(),
+                        bucket.asOf().orElse(null))).toList());
     }
 
     private boolean earnsReceipt(NodeRestore.RestoreResult restored) {
@@ -281,6 +307,9 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                 ? "a restore from target %s would recover the following:%n%n".formatted(restored.target())
                 : "restored from target %s into %s%n%n".formatted(restored.target(),
                         data)));
+        restored.unfinished().forEach(bucket -> buckets.add(bucket.name(), "", "", "", "", bucket.asOf() == null
+                ? "not yet fetched"
+                : bucket.asOf().truncatedTo(ChronoUnit.SECONDS) + ", not yet checked"));
         text.append(buckets).append(moved);
         if (readOnly) {
             text.append("only the new root key in %s works%n".formatted(data.resolve("credentials")));
@@ -301,6 +330,16 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                         .formatted(
                                 Duration.ofSeconds(restored.seconds()).toString().substring(2).toLowerCase(Locale.ROOT))
                 : "start it with: spillway serve --data " + Shell.quote(data) + options.toArguments() + "\n");
+        if (!restored.unfinished().isEmpty()) {
+            text.append(Paragraph.of(("its job \"restore\" then fetches %s, verifies the rows of %s, and looks for lost"
+                    + " objects and missing packs. A bucket answers 503 until it is fetched, and to writes until it is"
+                    + " verified.").formatted(
+                            Plural.count(restored.unfinished().stream().filter(bucket -> bucket.asOf() == null).count(),
+                                    "more bucket"),
+                            Plural.count(restored.unfinished().size(), "bucket"))))
+                    .append("for the whole verdict: spillway job wait restore --data ").append(Shell.quote(data))
+                    .append('\n');
+        }
         if (restored.receipt() != null) {
             text.append("receipt for spillway bucket free-source: --rehearsal ").append(restored.receipt())
                     .append('\n');
@@ -311,7 +350,7 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
     /**
      * The result of a restore; {@code problems} describes what was not restored. {@code newestCopy} is the time of the
      * newest backup, after which changes are unknown. {@code lostObjects} remain listed but unreadable, and are named
-     * in the file {@code lostList}. A {@code rehearsal} restores nothing, and {@code seconds} is its estimate. Only a
+     * in the file {@code lostList}. No other field covers the {@code unfinished} buckets. A {@code rehearsal} restores nothing, and {@code seconds} is its estimate. Only a
      * read-only view has {@code safeUntil}. A rehearsal that could use all backups and packs has a {@code receipt}.
      */
     @Serdeable
@@ -320,7 +359,11 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
             List<String> problems, boolean complete, boolean rehearsal, long seconds, @Nullable Instant settingsAsOf,
             List<String> fencedTargets,
             List<String> notes, @Nullable Instant safeUntil, @Nullable String receipt,
-            AssessmentAnswer assessment) {
+            AssessmentAnswer assessment, List<Unfinished> unfinished) {
+
+        /** A bucket that the job {@code restore} finishes. It can be read from the start if it has a time. */
+        @Serdeable
+        record Unfinished(String name, @Nullable Instant asOf) {}
 
         /**
          * A restored bucket, as of its backup in {@code target}. A protected one has all writes before

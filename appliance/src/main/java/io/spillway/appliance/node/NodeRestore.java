@@ -9,15 +9,14 @@ import java.time.Clock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.appliance.configuration.Configuration;
@@ -25,13 +24,13 @@ import io.spillway.appliance.configuration.NodeConfiguration;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.api.account.CredentialsException;
-import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.restore.RebuildResult;
@@ -56,7 +55,6 @@ import io.spillway.keys.AccountKeys;
 import io.spillway.keys.MasterKey;
 import io.spillway.keys.MasterKeySource;
 import io.spillway.keys.RecoveryKey;
-import io.spillway.tier.audit.Auditor;
 import io.spillway.tier.restore.Restore;
 import io.spillway.tier.restore.Restore.PlainBackups;
 import io.spillway.tier.restore.RestoreException;
@@ -83,6 +81,7 @@ public final class NodeRestore {
     private final MasterKeySource masterKeys;
     private final SecureRandom random = new SecureRandom();
     private List<ContainerName> buckets = List.of();
+    private Restore.Ending ending = Restore.Ending.WHOLE;
 
     public NodeRestore(Configuration configuration, MasterKeySource masterKeys, Restore.Progress progress,
             Clock clock) {
@@ -143,6 +142,12 @@ public final class NodeRestore {
     /** Names the buckets that are wanted, as {@link Restore#withBuckets} describes. */
     public NodeRestore withBuckets(List<ContainerName> names) {
         buckets = List.copyOf(names);
+        return this;
+    }
+
+    /** Lets the restore end early, and leave the rest to {@link RestoreJobs}. */
+    public NodeRestore withEnding(Restore.Ending wanted) {
+        ending = wanted;
         return this;
     }
 
@@ -256,7 +261,7 @@ public final class NodeRestore {
         var rebuilder = new MigratingRebuild(files, identity.cluster(), clock);
         var restore = new Restore(targets.named(), () -> targets.openers(files.targets()), data.resolve(SCRATCH_FOLDER),
                 clock,
-                progress).withBuckets(buckets);
+                progress).withBuckets(buckets).withEnding(ending);
         try (LostObjectList lost = new LostObjectList(data.resolve(LostObjectList.NAME));
                 var moved = new MovedChunks(volumes, data.resolve(SCRATCH_FOLDER).resolve("chunks.db"))) {
             files.relinkWith(moved);
@@ -268,15 +273,17 @@ public final class NodeRestore {
                         case Purpose.View(Instant asOf) -> restore.restoreReadOnly(asOf, rebuilder, lost);
                     };
             lost.flush();
-            TargetFindings known = registerTargets(data, report, from, targets, purpose);
-            Optional<ReadOnlyView> view = Optional.empty();
-            if (purpose instanceof Purpose.View) {
-                view = Optional.of(ReadOnlyView.of(report, configuration.tier().garbageGrace()));
+            Optional<ReadOnlyView> view = purpose instanceof Purpose.View
+                    ? Optional.of(ReadOnlyView.of(report, configuration.tier().garbageGrace()))
+                    : Optional.empty();
+            Function<TargetFindings, RestoreResult> result = known -> new RestoreResult(identity, from.target().name(),
+                    report, known.missing(), lost.file(), from.hasNewEndpoint(), known.doubtful(), known.packs(),
+                    known.paired(), view, receipt);
+            TargetFindings known = registerTargets(data, report, from, targets, purpose, result);
+            if (view.isPresent()) {
                 view.get().write(data);
             }
-            return new RestoreResult(identity, from.target().name(), report, known.missing(), lost.file(),
-                    from.hasNewEndpoint(), known.doubtful(), known.packs(), known.paired(), view,
-                    receipt);
+            return result.apply(known);
         }
     }
 
@@ -301,12 +308,9 @@ public final class NodeRestore {
         });
     }
 
-    private record TargetFindings(List<RebuildResult.Target> missing, Map<String, List<String>> doubtful,
-            PackCheck.Coverage packs, boolean paired) {}
-
     /** Records the target with the epoch of its new claim, and returns what the restored node knows of its targets. */
     private TargetFindings registerTargets(Path data, RestoreReport report, RestoreSource from, RestoreTargets targets,
-            Purpose purpose)
+            Purpose purpose, Function<TargetFindings, RestoreResult> result)
             throws IOException, StartException {
         try (DirectoryEngine engine = DirectoryEngine.open(
                 DirectorySettings.defaultsForFolder(data.resolve(NodeFolders.DIRECTORY)),
@@ -337,50 +341,22 @@ public final class NodeRestore {
                 packs.readSampleOf(engine.remoteObjects(),
                         report.rebuilt().containers().stream().map(RebuildResult.Container::ref).toList());
             }
-            Map<String, List<String>> doubtful = findBucketsWithBadPacks(engine, records, packs,
-                    report.rebuilt().containers());
-            return new TargetFindings(expandPairs(report.others()).filter(other -> records.find(other.name())
-                    .filter(record -> record.fingerprint().equals(other.fingerprint())).isEmpty()).toList(), doubtful,
-                    packs.coverage(),
-                    engine.site(NamespaceName.of(name)).isPresent());
+            TargetFindings findings = TargetFindings.check(engine.stateStore(), engine.remoteObjects(), records, packs,
+                    report, engine.site(NamespaceName.of(name)).isPresent());
+            if (!report.rebuilt().unfinished().isEmpty()) {
+                RestoreJobs.create(engine.stateStore(), RestoreJob.begin(clock.instant(), name, report,
+                        targets.listedTargets(report.reach(),
+                                records.list().stream().map(TargetRecord::name).collect(Collectors.toSet())),
+                        RestoreProblems.of(result.apply(findings)).size() + findings.packs().unchecked().size()
+                                + findings.packs().unread().size()));
+            }
+            return findings;
+        } catch (ObjectStoreException e) {
+            throw new IOException(e.getMessage(), e);
         } catch (IllegalStateException | IllegalArgumentException e) {
             throw new StartException("the restored directory cannot be used: " + e.getMessage()
                     + "; run it again", e);
         }
-    }
-
-    private static Map<String, List<String>> findBucketsWithBadPacks(DirectoryEngine engine, TargetRecords records,
-            PackCheck packs,
-            List<RebuildResult.Container> buckets) {
-        Map<String, Set<ContainerRef>> audited = new HashMap<>();
-        records.list().forEach(target -> audited.put(target.name(), Auditor.suspectContainers(engine.stateStore(),
-                target)));
-        Map<String, List<String>> doubtful = new TreeMap<>();
-        for (RebuildResult.Container bucket : buckets) {
-            Set<String> names = new HashSet<>();
-            audited.entrySet().stream().filter(target -> target.getValue().contains(bucket.ref()))
-                    .forEach(target -> names.add(target.getKey()));
-            packs.targetsWithBadPacks(engine.remoteObjects(), bucket.ref(), bucket.name().value())
-                    .forEach(target -> names.addAll(TargetRecords.members(target)));
-            names.forEach(
-                    target -> doubtful.computeIfAbsent(target, _ -> new ArrayList<>()).add(bucket.name().value()));
-        }
-        return doubtful;
-    }
-
-    /** Expands each pair into its two targets, so that a missing one is reported even if its mirror is readable. */
-    private static Stream<RebuildResult.Target> expandPairs(List<RebuildResult.Target> pointed) {
-        Map<RebuildResult.Target, Long> versions = new LinkedHashMap<>();
-        for (RebuildResult.Target target : pointed) {
-            List<String> names = TargetRecords.members(target.name());
-            List<String> fingerprints = TargetRecords.members(target.fingerprint());
-            for (int i = 0; i < names.size(); i++) {
-                versions.merge(new RebuildResult.Target(names.get(i), fingerprints.get(i), 0), target.versions(),
-                        Long::sum);
-            }
-        }
-        return versions.entrySet().stream().map(target -> new RebuildResult.Target(target.getKey().name(),
-                target.getKey().fingerprint(), target.getValue()));
     }
 
     /** Volumes that outlived the node, which stand outside its data directory. */

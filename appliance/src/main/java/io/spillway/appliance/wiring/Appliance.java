@@ -23,6 +23,7 @@ import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.node.Bootstrap;
 import io.spillway.appliance.node.OutgoingConnections;
 import io.spillway.appliance.node.ReadOnlyView;
+import io.spillway.appliance.node.RestoreJobs;
 import io.spillway.appliance.node.StartException;
 import io.spillway.appliance.survey.SurveyJobs;
 import io.spillway.appliance.transfer.TransferRequests;
@@ -62,6 +63,7 @@ import io.spillway.tiering.targets.admin.EvacuationJobs;
 import io.spillway.transfer.free.FreeJobs;
 import io.spillway.transfer.free.QuarantineWatch;
 import io.spillway.transfer.job.OffloadedShares;
+import org.slf4j.LoggerFactory;
 
 /** A running node: a Micronaut context with the beans of this package's factories. */
 public final class Appliance implements AutoCloseable {
@@ -100,27 +102,20 @@ public final class Appliance implements AutoCloseable {
         }
         LISTENER_BEANS.forEach(context::getBean);
         this.context = context;
+        if (context.getBean(Configuration.class).bootstrap().secretFile().isPresent()) {
+            // Peers copy this node's files, so they join only after a restore has finished those.
+            RestoreJobs restores = context.getBean(ShutdownStack.class).add("restore before peers",
+                    context.getBean(RestoreJobs.class));
+            restores.start();
+            restores.writable().join();
+        }
         context.getBean(Bootstrap.class).finish(context.getBean(ClusterMembership.class));
         // Data moves only once nothing can fail the start.
         if (view.isPresent()) {
             context.getBean(AlarmBook.class).raise(AlarmKind.READ_ONLY_VIEW.of(), view.get().notice());
         } else {
-            context.getBean(TieringEngine.class).start();
-            context.getBean(PolicyScheduler.class).start();
-            context.getBean(Promises.class).start();
-            context.getBean(BackupScheduler.class).start();
-            context.getBean(EvacuationJobs.class).start();
-            context.getBean(RollbackJobs.class).start();
-            context.getBean(SurveyJobs.class).start();
-            context.getBean(ClusterNode.class).salvages().start(context.getBean(RemoteRemains.Finder.class));
-            context.getBean(FunctionTriggers.class).start();
-            context.getBean(ShutdownStack.class).add("offload schedules", PeriodicTask.of("offload schedules",
-                    OffloadedShares.CHECK_INTERVAL, context.getBean(TransferRequests.class).jobs().shares()::startDue)
-                    .start());
-            watchQuarantines(context);
             watchJobs(context);
-            context.getBean(ShutdownStack.class).add("access alarms", PeriodicTask.diskBound("access-alarms",
-                    AccessAlarms.INTERVAL, () -> context.getBean(AccessAlarms.class).check()).startNow());
+            afterRestore(context, () -> startBackgroundWork(context));
         }
         context.getBean(TransferRequests.class).jobs().start();
         context.getBean(FreeJobs.class).start();
@@ -213,6 +208,39 @@ public final class Appliance implements AutoCloseable {
     @Override
     public void close() {
         shutdown.close();
+    }
+
+    /** Runs the work at once, or as soon as all buckets of an unfinished restore take writes. */
+    private static void afterRestore(ApplicationContext context, Runnable work) {
+        RestoreJobs restores = context.getBean(ShutdownStack.class).add("restore", context.getBean(RestoreJobs.class));
+        if (restores.writable().isDone()) {
+            work.run();
+        } else {
+            var _ = restores.writable().thenRun(work).exceptionally(failure -> {
+                LoggerFactory.getLogger(Appliance.class).error("background work did not start; restart the node",
+                        failure);
+                return null;
+            });
+        }
+        restores.start();
+    }
+
+    private static void startBackgroundWork(ApplicationContext context) {
+        context.getBean(TieringEngine.class).start();
+        context.getBean(PolicyScheduler.class).start();
+        context.getBean(Promises.class).start();
+        context.getBean(BackupScheduler.class).start();
+        context.getBean(EvacuationJobs.class).start();
+        context.getBean(RollbackJobs.class).start();
+        context.getBean(SurveyJobs.class).start();
+        context.getBean(ClusterNode.class).salvages().start(context.getBean(RemoteRemains.Finder.class));
+        context.getBean(FunctionTriggers.class).start();
+        context.getBean(ShutdownStack.class).add("offload schedules", PeriodicTask.of("offload schedules",
+                OffloadedShares.CHECK_INTERVAL, context.getBean(TransferRequests.class).jobs().shares()::startDue)
+                .start());
+        watchQuarantines(context);
+        context.getBean(ShutdownStack.class).add("access alarms", PeriodicTask.diskBound("access-alarms",
+                AccessAlarms.INTERVAL, () -> context.getBean(AccessAlarms.class).check()).startNow());
     }
 
     private static void watchQuarantines(ApplicationContext context) {

@@ -8,12 +8,14 @@ import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.admin.CacheController;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.node.MachineFile;
+import io.spillway.appliance.node.RestoreJobs;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.job.JobHistory;
 import io.spillway.cluster.api.job.JobRunner;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.datadirectory.NodeIdentity;
+import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.tiered.ReadCache;
 import io.spillway.keys.AccountKeys;
@@ -125,6 +127,13 @@ final class TargetFactory {
         return shutdown.add("evacuations", new EvacuationJobs(evacuations,
                 new JobRunner.Host(new JobHistory(directory.stateStore(), directory.levels()), directory::isLeader,
                         clock)));
+    }
+
+    @Singleton
+    RestoreJobs restoreJobs(OpenTargets targets, TargetRecords records) {
+        return new RestoreJobs(directory.restoredReplica(), directory.remoteObjects(), identity, targets, records,
+                new Graces(configuration.tier().garbageGrace()),
+                new JobRunner.Host(directory.stateStore(), directory::isLeader, clock));
     }
 
     @Singleton

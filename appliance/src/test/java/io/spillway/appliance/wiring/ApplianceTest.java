@@ -34,9 +34,8 @@ class ApplianceTest {
     @Test
     void portsCloseFirstAndTheDataDirectoryIsUnlockedLast() throws Exception {
         try (Appliance appliance = start(0)) {
-            assertThat(appliance.stopOrder()).containsExactly("run file", "access alarms", "job alarms",
-                    "quarantine alarms",
-                    "offload schedules", "surveys",
+            assertThat(appliance.stopOrder()).containsExactly("run file", "access alarms", "quarantine alarms",
+                    "offload schedules", "surveys", "restore", "job alarms",
                     "admin port",
                     "admin certificate",
                     "calls of the peer site", "S3 port", "bucket reports", "function triggers", "function runtime",

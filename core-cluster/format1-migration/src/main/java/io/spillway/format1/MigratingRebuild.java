@@ -95,6 +95,16 @@ public final class MigratingRebuild implements DirectoryRebuild {
     }
 
     @Override
+    public Set<ContainerRef> findDeferrable(String target, String fingerprint) {
+        return rebuild.findDeferrable(target, fingerprint);
+    }
+
+    @Override
+    public void defer(Set<ContainerRef> containers) {
+        rebuild.defer(containers);
+    }
+
+    @Override
     public FormerOwner formerOwner(ClusterId cluster) {
         return rebuild.formerOwner(cluster);
     }

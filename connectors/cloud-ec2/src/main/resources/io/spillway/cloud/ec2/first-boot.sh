@@ -48,7 +48,7 @@ if [ -n "${restore:-}" ]; then
     install -m 600 /dev/null "$report"
     cd /
     code=0
-    runuser -u spillway -- "$home/spillway" backup restore --config /etc/spillway/spillway.yaml --yes "${arguments[@]}" \
+    runuser -u spillway -- "$home/spillway" backup restore --config /etc/spillway/spillway.yaml --yes --wait "${arguments[@]}" \
         >"$report" 2>&1 || code=$?
     # With 4, the report names what is missing, and the rest is served.
     if [ "$code" != 0 ] && [ "$code" != 4 ]; then

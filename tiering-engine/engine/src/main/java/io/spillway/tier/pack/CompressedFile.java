@@ -12,6 +12,8 @@ import java.util.Arrays;
 import com.github.luben.zstd.ZstdIOException;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
+import io.spillway.cloud.api.CloudException;
+import io.spillway.line.BulkInput;
 
 /** Replaces a scratch file by one Zstandard frame of its bytes, and reads such a file. */
 public final class CompressedFile {
@@ -43,11 +45,29 @@ public final class CompressedFile {
         }
     }
 
-    /** Returns the plain bytes. The stream throws {@link ZstdIOException} if a compressed file is damaged. */
+    /** Returns the plain bytes. The stream wraps {@link CloudException.Corrupt} if a compressed file is damaged. */
     public static InputStream decompress(InputStream stored) throws IOException {
         var start = new PushbackInputStream(stored, MAGIC.length);
         byte[] first = start.readNBytes(MAGIC.length);
         start.unread(first);
-        return Arrays.equals(first, MAGIC) ? new ZstdInputStreamNoFinalizer(start) : start;
+        if (!Arrays.equals(first, MAGIC)) {
+            return start;
+        }
+        InputStream plain = new ZstdInputStreamNoFinalizer(start);
+        return new BulkInput() {
+            @Override
+            public int read(byte[] into, int offset, int length) throws IOException {
+                try {
+                    return plain.read(into, offset, length);
+                } catch (ZstdIOException e) {
+                    throw new IOException(new CloudException.Corrupt("it cannot be decompressed: " + e.getMessage()));
+                }
+            }
+
+            @Override
+            public void close() throws IOException {
+                plain.close();
+            }
+        };
     }
 }

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-import com.github.luben.zstd.ZstdIOException;
 import io.spillway.cloud.api.Checksum;
 import io.spillway.cloud.api.ChecksumCalculation;
 import io.spillway.cloud.api.CloudException;
@@ -80,9 +79,6 @@ final class BackupDownload {
                 RemoteObject _ = stored.verify();
                 throw e;
             }
-        } catch (ZstdIOException e) {
-            // The checksum is not known yet, so the connection may be at fault.
-            throw new CloudException.Corrupt("it cannot be decompressed: " + e.getMessage());
         } catch (IOException e) {
             if (e.getCause() instanceof CloudException cause) {
                 throw cause;

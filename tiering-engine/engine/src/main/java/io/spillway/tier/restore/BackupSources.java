@@ -82,6 +82,12 @@ final class BackupSources {
         open.put(source.target().name(), new OpenTarget(source, owner, copies));
     }
 
+    /** Adds a target of a cluster that has been restored already, whose owner is of no more concern. */
+    void addOwn(Source source, ClusterId cluster) throws CloudException {
+        open.put(source.target().name(),
+                new OpenTarget(source, new Owner(cluster.value(), 1), Map.of(cluster, list(source, cluster))));
+    }
+
     ClusterBackups list(Source source, ClusterId cluster) throws CloudException {
         return listsContainers
                 ? ClusterBackups.list(source.target().store(), cluster)
@@ -157,8 +163,8 @@ final class BackupSources {
         return open.containsKey(target.name());
     }
 
-    Map<String, String> unread() {
-        return unreadableTargets;
+    synchronized Map<String, String> unread() {
+        return new TreeMap<>(unreadableTargets);
     }
 
     /** The other clusters with backups in this one's targets, the latest first. */

@@ -43,6 +43,11 @@ import io.spillway.tier.targets.Target;
 public final class Restore {
     /** An error lists no more bucket names than fit a screen. */
     private static final int MAX_LISTED_NAMES = 100;
+    /** Backups up to this stored size are restored and checked within a few seconds. */
+    private static final long SMALL_RESTORE_BYTES = 32 << 20;
+    /** Beside the first bucket, an early end waits for as many as arrive in about one round trip. */
+    private static final int MAX_FIRST_BUCKETS = 16;
+    private static final long MAX_FIRST_BYTES = 4 << 20;
 
     private final Source namedSource;
     private final KnownTargets known;
@@ -52,6 +57,7 @@ public final class Restore {
     private final Set<UnusableBackup> unusableBackups = Collections.synchronizedSet(new LinkedHashSet<>());
     private final List<ContainerRef> notRestored = Collections.synchronizedList(new ArrayList<>());
     private Set<ContainerName> namedBuckets = Set.of();
+    private Ending ending = Ending.WHOLE;
 
     /**
      * Whether to accept unencrypted backups. Anyone with write access to the target could forge one that gives them
@@ -93,6 +99,16 @@ public final class Restore {
         Map<String, Opener> list();
     }
 
+    /** When a restore that takes over the targets ends. */
+    public enum Ending {
+        /** All buckets are restored and checked. */
+        WHOLE,
+        /** Like {@link #EARLY} if the backups are large, and otherwise like {@link #WHOLE}. */
+        EARLY_IF_LARGE,
+        /** The node can serve its first buckets. It must finish the {@link RebuildResult#unfinished} ones. */
+        EARLY
+    }
+
     private enum Mode {
         TAKE_OVER, REHEARSAL, FORMER_OWNER, READ_ONLY
     }
@@ -118,6 +134,11 @@ public final class Restore {
      */
     public Restore withBuckets(Collection<ContainerName> names) {
         namedBuckets = Set.copyOf(names);
+        return this;
+    }
+
+    public Restore withEnding(Ending wanted) {
+        ending = wanted;
         return this;
     }
 
@@ -226,8 +247,10 @@ public final class Restore {
                 sources.openTargets().stream().mapToLong(each -> each.backupsOf(cluster).newestTerm()).max().orElse(0),
                 lost);
         Instant newest = Stream
-                .concat(namespace.stream().map(copy -> copy.name().createdAt()),
-                        rebuilt.containers().stream().map(RebuildResult.Container::asOf))
+                .of(namespace.stream().map(copy -> copy.name().createdAt()),
+                        rebuilt.containers().stream().map(RebuildResult.Container::asOf),
+                        rebuilt.unfinished().stream().flatMap(bucket -> bucket.asOf().stream()))
+                .flatMap(times -> times)
                 .max(Comparator.naturalOrder()).orElse(Instant.EPOCH);
         Target target = sources.openTargets().getFirst().source().target();
         requireName(target, rebuilt);
@@ -301,8 +324,36 @@ public final class Restore {
     private void restoreContainers(BackupSources sources, ClusterId cluster, DirectoryRebuild rebuild, Mode mode)
             throws RestoreException, CloudException, IOException {
         var fetcher = new ContainerFetcher(sources, cluster, rebuild);
-        List<ContainerRef> containers = fetcher.smallestFirst(sources.containers(cluster),
-                rebuild.findContainers(namedBuckets));
+        Set<ContainerRef> wanted = rebuild.findContainers(namedBuckets);
+        List<ContainerRef> left = new ArrayList<>(fetcher.smallestFirst(sources.containers(cluster), wanted));
+        // Which buckets of a former owner are restored depends on the files of their successors.
+        if (mode != Mode.TAKE_OVER || ending == Ending.WHOLE || !sources.formerOwners(cluster).isEmpty()
+                || (ending == Ending.EARLY_IF_LARGE && fetcher.sizeOf(left) <= SMALL_RESTORE_BYTES)) {
+            fetch(left, fetcher, sources, cluster, rebuild, mode);
+            return;
+        }
+        Target named = sources.openTargets().getFirst().source().target();
+        // A file that is fetched may claim the name of another bucket, which is then needed too.
+        for (int round = 0; round < 2; round++) {
+            Set<ContainerRef> deferrable = rebuild.findDeferrable(named.name(), named.fingerprint());
+            fetch(left.stream().filter(each -> !deferrable.contains(each)).toList(), fetcher, sources, cluster, rebuild,
+                    mode);
+            left.retainAll(deferrable);
+        }
+        rebuild.defer(Set.copyOf(left));
+        int first = Math.min(left.size(), Math.max(1, (int) left.stream().filter(wanted::contains).count()));
+        while (wanted.isEmpty() && first < Math.min(left.size(), MAX_FIRST_BUCKETS)
+                && ending == Ending.EARLY_IF_LARGE && fetcher.sizeOf(left.subList(0, first + 1)) <= MAX_FIRST_BYTES) {
+            first++;
+        }
+        fetch(left.subList(0, first), fetcher, sources, cluster, rebuild, mode);
+        left.removeAll(notRestored);
+        rebuild.defer(Set.copyOf(left));
+    }
+
+    private void fetch(List<ContainerRef> containers, ContainerFetcher fetcher, BackupSources sources,
+            ClusterId cluster, DirectoryRebuild rebuild, Mode mode)
+            throws RestoreException, CloudException, IOException {
         var begun = new AtomicInteger();
         fetcher.forEach(containers, (container, _) -> {
             progress.onFetch(begun.incrementAndGet(), containers.size());

@@ -68,7 +68,7 @@ public final class PackCheck {
         BAD
     }
 
-    PackCheck(Map<String, Target> targets, Path scratch) {
+    public PackCheck(Map<String, Target> targets, Path scratch) {
         this.targets = targets;
         this.scratch = scratch;
     }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 import io.spillway.cloud.api.CloudException;
@@ -164,6 +165,18 @@ public final class RestoreTargets implements EncryptionKeys, AutoCloseable {
         read.put(named.target().name(), named().target());
         read.keySet().removeAll(reach.unread().keySet());
         return new PackCheck(read, scratch);
+    }
+
+    /** Returns the targets whose backups the restore has listed, with what becomes of plain ones there. */
+    public Map<String, PlainBackups> listedTargets(RestoreReport.TargetOutcomes reach, Set<String> known) {
+        Map<String, PlainBackups> listed = new TreeMap<>();
+        opened.forEach((record, source) -> {
+            if (!source.detached() && known.contains(record.name()) && !reach.unread().containsKey(record.name())) {
+                listed.put(record.name(), source.plain());
+            }
+        });
+        listed.put(named.target().name(), inNamed);
+        return listed;
     }
 
     public RecoveredKeys keys() {

@@ -39,6 +39,19 @@ public interface DirectoryRebuild extends ContainerRebuild {
     SortedSet<ContainerName> bucketNames();
 
     /**
+     * Returns the containers that the restored node could finish by itself, given the backups added so far.
+     *
+     * @param target the name by which the operator has called the target of this fingerprint
+     */
+    Set<ContainerRef> findDeferrable(String target, String fingerprint);
+
+    /**
+     * Leaves the scans of these containers to the restored node, in place of any named before. It also fetches those of
+     * which no backup is added.
+     */
+    void defer(Set<ContainerRef> containers);
+
+    /**
      * Begins on the backups of a cluster that owned a target before. Call it after all own copies, for the latest owner
      * first.
      */

@@ -24,16 +24,25 @@ import io.spillway.cluster.api.state.StateKind;
  * @param lostVolumes missing volumes that held data; nothing waits for them any more
  * @param targets the targets with data or garbage of these containers, by name
  * @param dropped the state that was sealed with a master key that is missing
+ * @param unfinished the containers that the restored node will finish, by name; nothing else here covers them
  */
 public record RebuildResult(List<Container> containers, Totals totals, List<Finding> findings,
         Set<VolumeId> lostVolumes,
-        List<Target> targets, Dropped dropped) {
+        List<Target> targets, Dropped dropped, List<Unfinished> unfinished) {
     public RebuildResult {
         containers = List.copyOf(containers);
         findings = List.copyOf(findings);
         lostVolumes = Set.copyOf(lostVolumes);
         targets = List.copyOf(targets);
+        unfinished = List.copyOf(unfinished);
     }
+
+    /**
+     * A container that is not yet scanned.
+     *
+     * @param asOf when its backup was made; empty if that is not yet fetched, so that it cannot be read
+     */
+    public record Unfinished(ContainerName name, Optional<Instant> asOf) {}
 
     /**
      * A container restored to the time of its backup.

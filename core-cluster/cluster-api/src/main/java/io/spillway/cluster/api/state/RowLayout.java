@@ -33,6 +33,7 @@ public enum RowLayout {
     COPY_JOB("copies/BUCKET", Notation.WORDS, "kind reason bucket begun state seen failed cursor*"),
     EVACUATION("evacuation/TARGET", Notation.WORDS, "state begun total left to*"),
     BACKUP_JOB("backup/job/ID", Notation.CBOR),
+    RESTORE_JOB("restore-job/ID", Notation.CBOR),
     SALVAGE("salvage/BUCKET", Notation.CBOR),
     BATCH("function-trigger/FUNCTION/batch/ID", Notation.JSON),
     JOB_ORDER("job/JOB", Notation.WORDS, "state rate"),

@@ -16,6 +16,11 @@ public final class AuditClaims {
     public static final Check NOTHING_LOST = Check.of("nothing-lost", "all objects and settings are recovered");
     public static final Claim RESTORED = Claim.of("restored", "the backups are restored, and their packs are present",
             "the restore is not shown to be complete", BACKUPS, COMPARED, INTACT, NOTHING_LOST);
+    public static final Check NO_LOSS_YET = Check.of("no-loss-yet", "the part that is checked so far lacks nothing");
+    /** A restore that ends early claims nothing about the buckets that its job has yet to fetch or scan. */
+    public static final Claim SERVING = Claim.of("restore-serving",
+            "the node can serve; whether the restore is complete is not known before its job ends",
+            "the node can serve, but the restore is incomplete", NO_LOSS_YET);
     public static final Claim RESTORABLE = Claim.of("restorable", "a restore would succeed",
             "a restore is not shown to recover everything", BACKUPS, COMPARED, INTACT, READ, NOTHING_LOST);
     /** Earns the receipt for freeing a share, which does not depend on objects and keys that only the node has. */

@@ -63,6 +63,7 @@ public final class ContainerFiles implements AutoCloseable {
     private final Cache<ContainerRef, Boolean> busy;
     private volatile boolean closed;
     private final InstantSource clock;
+    private final UnfinishedBuckets unfinished;
 
     public ContainerFiles(Path folder, int maxOpenFiles, InstantSource clock) {
         this.folder = folder;
@@ -70,6 +71,11 @@ public final class ContainerFiles implements AutoCloseable {
         this.busy = Caffeine.newBuilder().maximumSize(maxOpenFiles - 2L * maxOpenFiles / FREE_FRACTION_DIVISOR)
                 .executor(Runnable::run).build();
         this.clock = clock;
+        this.unfinished = new UnfinishedBuckets(Objects.requireNonNull(folder.toAbsolutePath().getParent()));
+    }
+
+    public UnfinishedBuckets unfinished() {
+        return unfinished;
     }
 
     public Path pathOf(ContainerRef ref) {
@@ -222,6 +228,10 @@ public final class ContainerFiles implements AutoCloseable {
             }
             return entry;
         } catch (DamagedFileException e) {
+            if (unfinished.contains(ref)) {
+                // The restore fetches a file that is missing, and replaces one that is damaged.
+                throw new VolumeFailedException(UnfinishedBuckets.MESSAGE, e);
+            }
             DamagedFileException cause = isAbandoned(ref) ? new DamagedFileException(LOST_BUCKET_MESSAGE, e) : e;
             quarantine(ref, cause);
             throw cause;

@@ -63,6 +63,7 @@ import io.spillway.cluster.directory.engine.routing.RemoteGroup;
 import io.spillway.cluster.directory.engine.routing.RootView;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
+import io.spillway.cluster.directory.rebuild.UnfinishedRestore;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.directory.topology.GroupSurvey;
 import io.spillway.cluster.link.NodeAddress;
@@ -285,6 +286,15 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
 
     DirectoryGroup group() {
         return router.root().replica().orElseThrow();
+    }
+
+    /** Returns what a restore needs to finish its buckets; empty on a node outside the root group. */
+    public Optional<UnfinishedRestore.Replica> restoredReplica() {
+        return router.root().replica().map(root -> new UnfinishedRestore.Replica(root.settings().folder(),
+                root.files().containers(), (ref, lastOperation) -> {
+                    root.applier().adoptRestored(ref, lastOperation);
+                    var _ = root.flush();
+                }));
     }
 
     public DirectoryRouter router() {

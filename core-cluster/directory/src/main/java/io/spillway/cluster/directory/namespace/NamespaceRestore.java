@@ -76,6 +76,10 @@ public final class NamespaceRestore implements AutoCloseable {
         NamespaceSchema.FORMAT.migrate(file, level);
     }
 
+    public FormatLevel level() {
+        return NamespaceSchema.FORMAT.levelOf(file);
+    }
+
     public List<ContainerEntry> entries() {
         return NamespaceRows.listAllContainers(file);
     }

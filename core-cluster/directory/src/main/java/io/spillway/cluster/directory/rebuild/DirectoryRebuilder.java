@@ -12,16 +12,20 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.file.FileTrees;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatTooNewException;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
@@ -35,13 +39,13 @@ import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.NamespaceCommand.Count;
 import io.spillway.cluster.directory.SealedTarget;
+import io.spillway.cluster.directory.container.UnfinishedBuckets;
 import io.spillway.cluster.directory.container.backup.AvailableVolumes;
 import io.spillway.cluster.directory.container.backup.ChunkRelink;
 import io.spillway.cluster.directory.container.backup.ContainerRestore;
 import io.spillway.cluster.directory.container.backup.ContainerRestore.BackupSummary;
 import io.spillway.cluster.directory.container.backup.ContainerRestore.RestoreOptions;
 import io.spillway.cluster.directory.container.backup.ContainerRestore.RestoreResult;
-import io.spillway.cluster.directory.container.backup.ContainerSurvey;
 import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.directory.namespace.NamespaceRestore;
@@ -55,6 +59,9 @@ import io.spillway.cluster.directory.sqlite.VolumeFailedException;
  * start creates the log; every file is marked as having applied none of it.
  */
 public final class DirectoryRebuilder implements DirectoryRebuild {
+    /** A file that is not yet scanned may name later terms than any backup's key, but not by so many elections. */
+    private static final long UNSEEN_TERMS = 1_000_000;
+
     private final Settings settings;
     private final InstantSource clock;
     private final Path scratchPath;
@@ -224,6 +231,30 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
         files.fillInline(container, copy);
     }
 
+    /**
+     * A bucket's file is needed before the start if it may raise the format level, or has chunk files to relink, or if
+     * only its pointers tell the target's name, or if another bucket's file claims its name.
+     */
+    @Override
+    public Set<ContainerRef> findDeferrable(String target, String fingerprint) {
+        Set<ContainerName> claimed = files.summaries().values().stream().map(BackupSummary::name)
+                .collect(Collectors.toSet());
+        try (NamespaceRestore namespace = NamespaceRestore.open(scratchPath.resolve("directory.db"))) {
+            if (namespace.level() != FormatLevel.NEWEST || !settings.volumes().isEmpty() || namespace.targets().stream()
+                    .noneMatch(known -> known.name().equals(target) && known.fingerprint().equals(fingerprint))) {
+                return Set.of();
+            }
+            return namespace.entries().stream()
+                    .filter(row -> row.state() == ContainerEntry.State.ACTIVE && !claimed.contains(row.name()))
+                    .map(ContainerEntry::ref).collect(Collectors.toSet());
+        }
+    }
+
+    @Override
+    public void defer(Set<ContainerRef> containers) {
+        deferred = Set.copyOf(containers);
+    }
+
     @Override
     public FormerOwner formerOwner(ClusterId cluster) {
         return new FormerOwner() {
@@ -254,7 +285,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
         Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
         RestoreOptions manner = new RestoreOptions(now, settings.graces(),
                 new AvailableVolumes(settings.volumes()));
-        RebuildTally tally = new RebuildTally(manner.volumes(), lost);
+        RebuildTally tally = new RebuildTally(manner.volumes());
         try (NamespaceRestore namespace = NamespaceRestore.open(scratchPath.resolve("directory.db"));
                 WorkIndex index = WorkIndex.open(scratchPath.resolve("group.db"), true)) {
             List<RebuildResult.Finding> findings = new ArrayList<>(inheritance.registerAccepted(namespace, now));
@@ -262,22 +293,34 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
             namespace.entries().stream().filter(row -> !isKept.test(row.name()))
                     .forEach(row -> namespace.remove(row.ref()));
             NameClaims.Decision names = NameClaims.decide(namespace, files.summaries());
-            findings.addAll(names.findings());
+            names.findings().stream().filter(finding -> !(finding instanceof RebuildResult.Finding.WithoutFile absent
+                    && deferred.contains(absent.container()))).forEach(findings::add);
             namespace.clearUsage();
             files.summaries().values().forEach(file -> namespace.raiseLevel(file.level()));
             Instant oldest = files.backupTimes().filter(now::isAfter)
                     .min(Comparator.naturalOrder()).orElse(Instant.EPOCH);
-            for (BackupSummary file : files.summaries().values()) {
-                Optional<ContainerRestore.Fate> fate = Optional.ofNullable(names.fates().get(file.ref()));
-                if (fate.isPresent()) {
-                    if (locator.isPresent()) {
-                        ChunkRelink.apply(files.pathOf(file.ref()), locator.get(), oldest);
-                    }
-                    refitContainer(file, fate.get(), manner, namespace, index, tally);
-                } else {
-                    Database.deleteWithCompanions(files.pathOf(file.ref()));
+            for (ContainerRef ref : files.summaries().keySet()) {
+                if (!names.fates().containsKey(ref)) {
+                    Database.deleteWithCompanions(files.pathOf(ref));
+                } else if (locator.isPresent()) {
+                    ChunkRelink.apply(files.pathOf(ref), locator.get(), oldest);
                 }
             }
+            for (Prepared each : prepareAll(names.fates(), manner)) {
+                BackupSummary file = each.file();
+                namespace.storeUsage(new Count(file.ref(), file.account(), each.result().usage()));
+                var arrival = RebuildTally.Arrival.of(file, each.fate(), each.result(), files.backupOf(file.ref()));
+                if (deferred.contains(file.ref())) {
+                    UnfinishedRestore.noteArrival(scratchPath, file.ref(), arrival);
+                    // Without work in the index, no background task looks at the bucket.
+                    index.add(file.ref(), Optional.empty());
+                } else {
+                    index.add(file.ref(), Optional.of(each.result().work()));
+                    tally.add(arrival,
+                            RebuildTally.Scan.of(files.pathOf(file.ref()), file.name(), manner.volumes(), lost));
+                }
+            }
+            List<RebuildResult.Unfinished> unfinished = markUnfinished(namespace);
             names.missing().forEach(ref -> index.add(ref, Optional.empty()));
             // No operation of the new log is to seem older than one of the former, or than a backup that lacks it.
             index.saveTime(Stream.concat(files.summaries().values().stream().map(BackupSummary::latest),
@@ -287,8 +330,8 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
                 namespace.dropAccessAndWork();
             }
             RebuildResult.Dropped dropped = verifyOrDropSecrets(namespace);
-            namespace.commit(Math.max(newestTerm, tally.newestTerm()));
-            RebuildResult rebuilt = tally.toReport(findings, dropped);
+            namespace.commit(Math.max(newestTerm, tally.newestTerm()) + (deferred.isEmpty() ? 0 : UNSEEN_TERMS));
+            RebuildResult rebuilt = tally.toReport(findings, dropped, unfinished);
             new RestoredMark(now, rebuilt.lostVolumes()).write(scratchPath);
             return rebuilt;
         } catch (DamagedFileException | VolumeFailedException e) {
@@ -307,17 +350,33 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
         };
     }
 
-    private void refitContainer(BackupSummary file, ContainerRestore.Fate fate, RestoreOptions manner,
-            NamespaceRestore namespace, WorkIndex index,
-            RebuildTally tally) throws IOException {
-        Path path = files.pathOf(file.ref());
-        StagedContainers.Backup backup = files.backupOf(file.ref());
-        RestoreResult refitted = ContainerRestore.prepareForNewLog(path, backup.object(), backup.made(), fate, manner);
-        index.add(file.ref(), Optional.of(refitted.work()));
-        namespace.storeUsage(new Count(file.ref(), file.account(), refitted.usage()));
-        try (ContainerSurvey survey = new ContainerSurvey(path)) {
-            tally.add(file, fate, refitted, survey, backup.object().target(), backup.made());
+    private record Prepared(BackupSummary file, ContainerRestore.Fate fate, RestoreResult result) {}
+
+    /** Building a file's index takes a core, so the files are prepared in parallel. */
+    private List<Prepared> prepareAll(Map<ContainerRef, ContainerRestore.Fate> fates, RestoreOptions manner) {
+        return List.copyOf(files.summaries().values()).parallelStream().filter(file -> fates.containsKey(file.ref()))
+                .map(file -> {
+                    ContainerRestore.Fate fate = Objects.requireNonNull(fates.get(file.ref()));
+                    Path path = files.pathOf(file.ref());
+                    StagedContainers.Backup backup = files.backupOf(file.ref());
+                    return new Prepared(file, fate, deferred.contains(file.ref())
+                            ? ContainerRestore.prepareForReads(path, backup.object(), backup.made(), manner)
+                            : ContainerRestore.prepareForNewLog(path, backup.object(), backup.made(), fate, manner));
+                }).toList();
+    }
+
+    private List<RebuildResult.Unfinished> markUnfinished(NamespaceRestore namespace) throws IOException {
+        var markers = new UnfinishedBuckets(scratchPath);
+        List<RebuildResult.Unfinished> unfinished = new ArrayList<>();
+        for (ContainerEntry row : namespace.entries()) {
+            if (deferred.contains(row.ref())) {
+                markers.add(row.ref());
+                unfinished.add(new RebuildResult.Unfinished(row.name(), Optional.of(row.ref())
+                        .filter(files.summaries()::containsKey).map(ref -> files.backupOf(ref).made())));
+            }
         }
+        unfinished.sort(Comparator.comparing(RebuildResult.Unfinished::name));
+        return unfinished;
     }
 
     private static Instant later(Instant one, Instant other) {

@@ -1,15 +1,19 @@
 package io.spillway.cluster.directory.rebuild;
 
 import java.io.IOException;
-import java.time.Instant;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
+import io.spillway.cluster.api.account.Usage;
+import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjectListener;
 import io.spillway.cluster.api.restore.RebuildResult;
@@ -22,7 +26,6 @@ import io.spillway.cluster.directory.container.backup.ContainerSurvey;
 /** Accumulates the report of a rebuild, file by file. */
 final class RebuildTally {
     private final AvailableVolumes availableVolumes;
-    private final LostObjectListener lostListener;
     private final List<RebuildResult.Container> containers = new ArrayList<>();
     private final Set<VolumeId> volumes = new HashSet<>();
     private final Map<TargetName, Long> targets = new HashMap<>();
@@ -33,35 +36,63 @@ final class RebuildTally {
 
     private record TargetName(String name, String fingerprint) {}
 
-    RebuildTally(AvailableVolumes availableVolumes, LostObjectListener lostListener) {
-        this.availableVolumes = availableVolumes;
-        this.lostListener = lostListener;
+    /** What the preparation of one file has found. A container that is deleted again is empty. */
+    record Arrival(Optional<RebuildResult.Container> container, long abortedUploads) {
+        static Arrival of(BackupSummary file, Fate fate, RestoreResult refitted, StagedContainers.Backup backup) {
+            Usage usage = refitted.usage();
+            return new Arrival(Optional.of(new RebuildResult.Container(file.ref(), file.account(), file.name(),
+                    refitted.lastChange(), usage.objects() + usage.former(), usage.bytes() + usage.formerBytes(),
+                    backup.object().target(), backup.made(), refitted.protection())).filter(_ -> fate == Fate.STAYS),
+                    refitted.abortedUploads());
+        }
     }
 
-    void add(BackupSummary file, Fate fate, RestoreResult refitted, ContainerSurvey survey, String target, Instant made)
-            throws IOException {
-        newestTerm = Math.max(newestTerm, survey.newestTerm());
-        volumes.addAll(survey.volumes());
-        survey.reportTargets((name, fingerprint, versions) -> targets.merge(new TargetName(name, fingerprint), versions,
-                Long::sum));
-        survey.reportLostObjects(file.name(), availableVolumes, object -> {
-            lost++;
-            lostBytes += object.size();
-            lostListener.onLost(object);
-        });
-        abortedUploads += refitted.abortedUploads();
-        if (fate == Fate.STAYS) {
-            containers.add(new RebuildResult.Container(file.ref(), file.account(), file.name(), refitted.lastChange(),
-                    refitted.usage().objects() + refitted.usage().former(),
-                    refitted.usage().bytes() + refitted.usage().formerBytes(), target, made, refitted.protection()));
+    /** What the survey of one file has found. */
+    record Scan(long newestTerm, Set<VolumeId> volumes, List<RebuildResult.Target> targets, long lost, long lostBytes) {
+        static Scan of(Path file, ContainerName name, AvailableVolumes available, LostObjectListener listener)
+                throws IOException {
+            try (ContainerSurvey survey = new ContainerSurvey(file)) {
+                Map<TargetName, Long> targets = new HashMap<>();
+                survey.reportTargets((target, fingerprint, versions) -> targets
+                        .merge(new TargetName(target, fingerprint), versions, Long::sum));
+                var lost = new LongSummaryStatistics();
+                survey.reportLostObjects(name, available, object -> {
+                    lost.accept(object.size());
+                    listener.onLost(object);
+                });
+                return new Scan(survey.newestTerm(), survey.volumes(), toList(targets), lost.getCount(), lost.getSum());
+            }
         }
+    }
+
+    RebuildTally(AvailableVolumes availableVolumes) {
+        this.availableVolumes = availableVolumes;
+    }
+
+    void add(Arrival arrival, Scan scan) {
+        newestTerm = Math.max(newestTerm, scan.newestTerm);
+        volumes.addAll(scan.volumes);
+        scan.targets.forEach(target -> targets.merge(new TargetName(target.name(), target.fingerprint()),
+                target.versions(), Long::sum));
+        lost += scan.lost;
+        lostBytes += scan.lostBytes;
+        abortedUploads += arrival.abortedUploads;
+        arrival.container.ifPresent(containers::add);
+    }
+
+    private static List<RebuildResult.Target> toList(Map<TargetName, Long> targets) {
+        return targets.entrySet().stream().map(
+                entry -> new RebuildResult.Target(entry.getKey().name(), entry.getKey().fingerprint(),
+                        entry.getValue()))
+                .sorted(Comparator.comparing(RebuildResult.Target::name)).toList();
     }
 
     long newestTerm() {
         return newestTerm;
     }
 
-    RebuildResult toReport(List<RebuildResult.Finding> findings, RebuildResult.Dropped dropped) {
+    RebuildResult toReport(List<RebuildResult.Finding> findings, RebuildResult.Dropped dropped,
+            List<RebuildResult.Unfinished> unfinished) {
         Set<VolumeId> lostVolumes = new HashSet<>(volumes);
         lostVolumes.removeAll(availableVolumes.ids());
         long objects = containers.stream().mapToLong(RebuildResult.Container::objects).sum();
@@ -69,10 +100,7 @@ final class RebuildTally {
         return new RebuildResult(
                 containers.stream().sorted(Comparator.comparing(container -> container.name().value())).toList(),
                 new RebuildResult.Totals(objects, bytes, lost, lostBytes, abortedUploads), findings, lostVolumes,
-                targets.entrySet().stream()
-                        .map(entry -> new RebuildResult.Target(entry.getKey().name(), entry.getKey().fingerprint(),
-                                entry.getValue()))
-                        .sorted(Comparator.comparing(RebuildResult.Target::name)).toList(),
-                dropped);
+                toList(targets),
+                dropped, unfinished);
     }
 }

@@ -62,6 +62,8 @@ import io.spillway.cluster.directory.sqlite.Database;
 public final class ContainerRestore {
     private static final int PAGE_SIZE = 500;
     private static final byte[] LOWEST_KEY = new byte[0];
+    /** An index is sorted in runs of the cache's size. */
+    private static final String SORT_CACHE = "PRAGMA cache_size=-8192";
 
     private ContainerRestore() {}
 
@@ -90,7 +92,7 @@ public final class ContainerRestore {
     }
 
     /**
-     * Verifies only the identity of a backup, which takes no scan; {@link #verifyRows} does the rest. The summary's
+     * Verifies only the identity of a backup, which takes no scan; {@link #verifyAndIndex} does the rest. The summary's
      * earliest time is then that of the last operation.
      */
     public static BackupSummary verifyHeader(Path copy, ContainerRef expected) throws UnusableBackupException {
@@ -131,7 +133,7 @@ public final class ContainerRestore {
      *
      * @throws DamagedFileException if any is damaged
      */
-    public static void verifyRows(Database file) {
+    private static void verifyRows(Database file) {
         try (ExecutorService second = Executors.newSingleThreadExecutor()) {
             CompletableFuture<Void> rows = CompletableFuture.runAsync(() -> {
                 try (Database reader = Database.openToRead(file.file(), ContainerSchema.FORMAT)) {
@@ -173,9 +175,42 @@ public final class ContainerRestore {
      */
     public static RestoreResult prepareForNewLog(Path path, RemoteObject backup, Instant made, Fate fate,
             RestoreOptions options) {
+        return prepare(path, backup, made, fate, options, false);
+    }
+
+    /**
+     * Works like {@link #prepareForNewLog}, for a file that only serves reads until {@link #verifyAndIndex} has run. The
+     * running node counts its usage.
+     */
+    public static RestoreResult prepareForReads(Path path, RemoteObject backup, Instant made, RestoreOptions options) {
+        return prepare(path, backup, made, Fate.STAYS, options, true);
+    }
+
+    /**
+     * Does the scans that {@link #prepareForReads} has left out, while others read the file. It may be repeated.
+     *
+     * @return the time of the file's last operation
+     * @throws DamagedFileException if a page or a row is damaged
+     */
+    public static Instant verifyAndIndex(Path path) {
         try (Database file = Database.open(path, ContainerSchema.FORMAT)) {
+            verifyRows(file);
+            // No log would replay this change.
+            file.execute("PRAGMA synchronous=FULL; " + SORT_CACHE);
+            file.execute(ContainerSchema.BY_CREATED.replace("INDEX", "INDEX IF NOT EXISTS"));
+            return Instant.ofEpochMilli(Header.load(file).lastOperationMillis);
+        }
+    }
+
+    private static RestoreResult prepare(Path path, RemoteObject backup, Instant made, Fate fate,
+            RestoreOptions options, boolean onlyForReads) {
+        try (Database file = Database.open(path, ContainerSchema.FORMAT)) {
+            // The file is worthless until its caller has synced it, so its pages are written only once.
+            file.execute("PRAGMA synchronous=OFF; PRAGMA journal_mode=MEMORY; " + SORT_CACHE);
             file.update("BEGIN IMMEDIATE");
-            file.execute(ContainerSchema.BY_CREATED);
+            if (!onlyForReads) {
+                file.execute(ContainerSchema.BY_CREATED);
+            }
             // Policy checkpoints would miss the changes made below.
             ReviewTable.clear(file);
             file.execute("DROP TABLE IF EXISTS withheld");
@@ -210,10 +245,11 @@ public final class ContainerRestore {
             Optional<RebuildResult.Protected> protection = fate == Fate.STAYS
                     ? Fallback.apply(tx.withTrustedTime(now), options.volumes(), made, options.now())
                     : Optional.empty();
-            header.lastCountedChange = header.lastChange;
+            header.lastCountedChange = onlyForReads ? 0 : header.lastChange;
             header.store(file);
             ContainerWork work = ContainerFile.readPendingWork(file, header, LifecycleTable.isSet(file));
             file.update("COMMIT");
+            file.execute("PRAGMA journal_mode=WAL");
             return new RestoreResult(work, header.lastChange, header.usage(), aborted, protection);
         }
     }

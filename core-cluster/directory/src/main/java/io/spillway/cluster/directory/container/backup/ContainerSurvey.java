@@ -31,7 +31,7 @@ import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
 
-/** Scans a restored container file for its volumes, targets and lost objects. It needs exclusive access to the file. */
+/** Scans a restored container file for its volumes, targets and lost objects. Nobody may write to the file meanwhile. */
 public final class ContainerSurvey implements AutoCloseable {
     private static final int PAGE_SIZE = 500;
     private static final byte[] LOWEST_KEY = new byte[0];
@@ -144,6 +144,13 @@ public final class ContainerSurvey implements AutoCloseable {
      */
     public void reportLostObjects(ContainerName container, AvailableVolumes volumes, LostObjectListener listener)
             throws IOException {
+        // Only chunk files and omitted bodies can be lost. SQLite rules both out far faster than a walk of the versions.
+        if (file.queryFirst("""
+                SELECT 1 FROM body WHERE length(bytes)=0
+                UNION ALL SELECT 1 FROM metachunk WHERE pack IS NULL AND (local IS NOT NULL OR body IS NULL
+                  OR NOT EXISTS (SELECT 1 FROM body b WHERE b.id=metachunk.body)) LIMIT 1""", _ -> true).isEmpty()) {
+            return;
+        }
         for (List<VersionRow> page = VersionTable.listAfter(file, LOWEST_KEY, LOWEST_KEY, PAGE_SIZE); !page
                 .isEmpty(); page = VersionTable
                         .listAfter(file, page.getLast().keyBytes(), page.getLast().rawId(), PAGE_SIZE)) {

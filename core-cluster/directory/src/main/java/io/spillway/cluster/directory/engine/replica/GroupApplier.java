@@ -3,6 +3,7 @@ package io.spillway.cluster.directory.engine.replica;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -248,6 +249,20 @@ public final class GroupApplier implements BatchApplier {
             files.index().update(appliedPosition,
                     Map.of(ref, files.containers().withOpenFile(ref, ContainerFile::work)));
             gaps.remove(ref);
+        } finally {
+            applyLock.unlock();
+        }
+    }
+
+    /** Indexes the work of a file that a restore has finished, and keeps later operations from seeming older. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // under the lock
+    public void adoptRestored(ContainerRef ref, Instant lastOperation) {
+        applyLock.lock();
+        try {
+            time = Math.max(time, lastOperation.toEpochMilli());
+            usage.remove(ref);
+            files.index().update(appliedPosition,
+                    Map.of(ref, files.containers().withOpenFile(ref, ContainerFile::work)));
         } finally {
             applyLock.unlock();
         }

@@ -11,6 +11,7 @@ import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.Command;
+import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.Directory;
 import io.spillway.cluster.directory.Directory.OperationId;
 import io.spillway.cluster.directory.FileCommand;
@@ -18,6 +19,7 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
+import io.spillway.cluster.directory.container.UnfinishedBuckets;
 import io.spillway.cluster.directory.engine.recovery.DirectoryService;
 import io.spillway.cluster.directory.raft.ProposalOutcomeUnknown;
 import io.spillway.cluster.directory.raft.ProposalRefused;
@@ -43,6 +45,10 @@ public record GroupProposals(DirectoryGroup group) {
         Optional<Refusal.NoRoom> full = group.diskSpace().refusalIfFull(command);
         if (full.isPresent()) {
             return new Outcome.Refused(full.get());
+        }
+        if (command instanceof ContainerCommand change
+                && group.files().containers().unfinished().contains(change.container())) {
+            return new Outcome.Refused(new Refusal.Busy(UnfinishedBuckets.MESSAGE));
         }
         FormatLevel level = group.level();
         if (!level.isAtLeast(command.minimumLevel())) {

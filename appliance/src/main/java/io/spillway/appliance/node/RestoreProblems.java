@@ -1,4 +1,4 @@
-package io.spillway.appliance.command;
+package io.spillway.appliance.node;
 
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-import io.spillway.appliance.node.NodeRestore;
 import io.spillway.cluster.api.restore.RebuildResult;
 import io.spillway.cluster.api.restore.RebuildResult.Finding;
 import io.spillway.cluster.api.state.StateKind;
@@ -19,10 +18,10 @@ import io.spillway.tier.restore.RestoreReport;
 import io.spillway.tiering.targets.TargetRequest;
 
 /** Describes what a restore could not recover, with remedies. */
-final class RestoreProblems {
+public final class RestoreProblems {
     private RestoreProblems() {}
 
-    static List<String> of(NodeRestore.RestoreResult restored) {
+    public static List<String> of(NodeRestore.RestoreResult restored) {
         RestoreReport report = restored.report();
         RebuildResult rebuilt = report.rebuilt();
         List<String> problems = new ArrayList<>();
@@ -116,7 +115,8 @@ final class RestoreProblems {
     }
 
     /** Why the recovery point in a bucket's backup does not hold. */
-    static Optional<String> withdrawalReason(NodeRestore.RestoreResult restored, RebuildResult.Container bucket) {
+    public static Optional<String> withdrawalReason(NodeRestore.RestoreResult restored,
+            RebuildResult.Container bucket) {
         return restored.doubtful().entrySet().stream()
                 .filter(target -> target.getValue().contains(bucket.name().value())).findFirst()
                 .map(target -> "some of its packs are missing or damaged in target " + target.getKey())
@@ -159,7 +159,7 @@ final class RestoreProblems {
     }
 
     /** Returns informational notes that indicate no data loss. */
-    static List<String> notes(NodeRestore.RestoreResult restored) {
+    public static List<String> notes(NodeRestore.RestoreResult restored) {
         RestoreReport report = restored.report();
         List<String> notes = new ArrayList<>(Stream.concat(
                 report.rebuilt().findings().stream().filter(RestoreProblems::isNote)
