@@ -65,6 +65,12 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
             target.ownership().verify();
             copies = listing.get();
         }
+        return put(wanted, copies, clear, encryption, step, now, fence);
+    }
+
+    /** Uploads a backup that sorts after the given ones. The caller has verified the target's owner. */
+    UploadedBackup put(BackupName wanted, StoredBackups copies, CloudSource clear, Optional<EncryptionKey> encryption,
+            Step step, Instant now, Fence fence) throws CloudException, IOException, ObjectStoreException {
         BackupName inBranch = wanted
                 .newerThan(new BackupName(Long.MAX_VALUE, target.ownership().lastAbandonedTerm(), 0));
         BackupName name = copies.newest().map(newest -> inBranch.newerThan(newest.name())).orElse(inBranch);

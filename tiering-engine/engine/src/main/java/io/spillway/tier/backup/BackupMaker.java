@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -33,26 +32,20 @@ import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
 import io.spillway.cluster.api.transition.ContainerBackups.Recorded;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.NamespaceBackups;
-import io.spillway.cluster.api.transition.TransitionState.Epoch;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.tier.backup.BackupLocks.FolderLock;
+import io.spillway.tier.backup.BackupUploader.Start;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.journal.BucketEpochs;
-import io.spillway.tier.pack.CompressedFile;
 import io.spillway.tier.targets.Target;
 import io.spillway.tier.targets.Targets;
 
 /**
- * Uploads a backup of a metadata file, verifies it, records it, and prunes the backups that it replaces, in that order.
+ * Decides which backups of the metadata a target needs. {@link BackupUploader} makes those of buckets, and
  * {@link BackupLocks} controls concurrency.
  */
 public final class BackupMaker {
-    /** Scheduled backups above this size run one at a time, which bounds their scratch space. */
-    private static final long LARGE_BYTES = 16 << 20;
-    /** This equals the concurrency of scheduled backups, since each of the others may take the freed space first. */
-    private static final int MAX_WAITS_FOR_SPACE = 16;
-
     private final ContainerBackups containers;
     private final NamespaceBackups namespace;
     private final Candidates candidates;
@@ -61,6 +54,7 @@ public final class BackupMaker {
     private final Tools tools;
     private final LockedBackups locked;
     private final RemoteBackups remoteBackups;
+    private final BackupUploader uploader;
     private final DueReleases dueReleases = new DueReleases();
     /** The backup locks, by target name. */
     private final Map<String, BackupLocks> locks = new ConcurrentHashMap<>();
@@ -100,6 +94,12 @@ public final class BackupMaker {
         this.tools = tools;
         this.locked = new LockedBackups(tools.time());
         this.remoteBackups = new RemoteBackups(this, environment.targets(), environment.peers());
+        this.uploader = new BackupUploader(this, containers, environment.owner(), tools);
+    }
+
+    /** Interrupts the full backups that run in the background. */
+    public void stop() {
+        uploader.stop();
     }
 
     /** Ensures that the target holds a verified and recorded backup of the container's current state. */
@@ -147,7 +147,7 @@ public final class BackupMaker {
         if (last.isPresent() && wanted.matches(last.get()) && !listing.hasOpenUpload(container)) {
             StoredBackups stored = listing.advanceTo(container);
             BackupName name = nameOf(last.get().object());
-            return name.parent().isEmpty() && isReusable(container, target, last.get(), stored)
+            return name.parent().isEmpty() && neededStart(container, target, last.get(), stored) == Start.CONTINUE
                     && locked.filterUnlocked(stored.replacedBy(name, retentionCutoff())).isEmpty();
         }
         return false;
@@ -189,7 +189,7 @@ public final class BackupMaker {
                 .filter(backup -> backup.object().fingerprint().equals(target.fingerprint())).findFirst();
     }
 
-    private BackupContent requiredContent(ContainerRef container, Target target)
+    BackupContent requiredContent(ContainerRef container, Target target)
             throws ObjectStoreException, CloudException, IOException {
         Optional<Candidates.ContainerEntry> entry = candidates.container(container);
         if (entry.isEmpty()) {
@@ -199,28 +199,32 @@ public final class BackupMaker {
         return new BackupContent(key, inline.of(entry.get(), key.isPresent()));
     }
 
-    /** Returns whether a backup can be kept or used as the base of an increment. */
-    private boolean isReusable(ContainerRef container, Target target, Recorded last, StoredBackups stored)
+    /** Returns {@link Start#CONTINUE} if a backup can be kept or used as the base of an increment. */
+    private Start neededStart(ContainerRef container, Target target, Recorded last, StoredBackups stored)
             throws ObjectStoreException, CloudException, IOException {
         BackupContent wanted = requiredContent(container, target);
-        return wanted.matchesInlineObjects(last) && folder(container, target).isIntact(last.object(), stored)
-                && !wanted.requiresFullBackup(stored.chain(nameOf(last.object())), containers.backupTime(),
-                        retentionCutoff());
+        if (!wanted.matchesInlineObjects(last) || !folder(container, target).isIntact(last.object(), stored)) {
+            return Start.NEW_CHAIN;
+        }
+        return wanted.requiresFullBackup(stored.chain(nameOf(last.object())), containers.backupTime(),
+                retentionCutoff()) ? Start.NEW_BASE : Start.CONTINUE;
     }
 
     private Backup ensureCurrentBackup(ContainerRef container, Target target)
             throws ObjectStoreException, CloudException, IOException {
         Optional<Recorded> last = recordedBackup(container, target);
-        if (last.isPresent() && (last.get().complete() || !last.get().marks().isEmpty())
-                && !isReusable(container, target, last.get(), folder(container, target).listBackups())) {
-            return new Backup.Sent(uploadBackup(container, target, false));
+        if (last.isPresent() && (last.get().complete() || !last.get().marks().isEmpty())) {
+            Start needed = neededStart(container, target, last.get(), folder(container, target).listBackups());
+            if (needed != Start.CONTINUE) {
+                return new Backup.Sent(uploader.upload(container, target, needed));
+            }
         }
         Backup backup = ensureBackupMatching(container, target, Recorded::complete);
         if (backup instanceof Backup.Unchanged(RemoteObject former) && !hasRequiredEncryption(container, target,
                 former)) {
-            backup = new Backup.Sent(uploadBackup(container, target, true));
+            backup = new Backup.Sent(uploader.upload(container, target, Start.CONTINUE));
         }
-        if (backup instanceof Backup.Unchanged) {
+        if (backup instanceof Backup.Unchanged && !uploader.isRenewingBase(folder(container, target))) {
             // A crash may have prevented the last pruning.
             BackupFolder folder = folder(container, target);
             reportPruneResult(folder, folder.prune(backup.object(), Step.BACKUP_PRUNE));
@@ -275,7 +279,7 @@ public final class BackupMaker {
         return nameOf(backup).createdAt();
     }
 
-    private static BackupName nameOf(RemoteObject backup) {
+    static BackupName nameOf(RemoteObject backup) {
         return BackupName.of(new CloudKey(backup.key())).orElseThrow();
     }
 
@@ -284,7 +288,7 @@ public final class BackupMaker {
         Optional<RemoteObject> recorded = recordedBackup(container, target).filter(enough).map(Recorded::object);
         return recorded.isPresent() && folder(container, target).isRestorable(recorded.get())
                 ? new Backup.Unchanged(recorded.get())
-                : new Backup.Sent(uploadBackup(container, target, true));
+                : new Backup.Sent(uploader.upload(container, target, Start.CONTINUE));
     }
 
     /** Returns the directory's time that the container's newest backup in each target is known to cover. */
@@ -295,18 +299,13 @@ public final class BackupMaker {
     }
 
     /**
-     * Sends another backup, even of an unchanged container, without waiting for large backups of others. Returns the
+     * Sends another backup, even of an unchanged container, without waiting for large backups. Returns the
      * directory's time that it covers.
      */
     public Instant renewBackup(ContainerRef container, Target target)
             throws ObjectStoreException, CloudException, IOException {
         Instant begun = tools.time().instant();
-        RemoteObject sent = runWithAlarm(container, () -> {
-            BackupFolder folder = folder(container, target);
-            try (FolderLock lock = lockFolder(folder)) {
-                return uploadBackup(container, folder, lock, true);
-            }
-        });
+        RemoteObject sent = runWithAlarm(container, () -> uploader.uploadWithoutDelay(container, target));
         if (begun.isAfter(createdAt(sent))) {
             renewals.put(new Renewal(container, sent.fingerprint()), begun);
             return begun;
@@ -319,92 +318,9 @@ public final class BackupMaker {
         return containers.backupTime().minus(environment.retention());
     }
 
-    private BackupFolder folder(ContainerRef container, Target target) {
+    BackupFolder folder(ContainerRef container, Target target) {
         return new BackupFolder(target, BackupKeys.folder(environment.cluster(), container), tools.failpoints(), locked,
                 retentionCutoff());
-    }
-
-    private RemoteObject uploadBackup(ContainerRef container, Target target, boolean mayContinue)
-            throws ObjectStoreException, CloudException, IOException {
-        BackupFolder folder = folder(container, target);
-        try (FolderLock lock = containers.estimateBackupBytes(container) > LARGE_BYTES
-                ? locksFor(target).acquireForLargeBackup(folder.folder())
-                : lockFolder(folder)) {
-            return uploadBackup(container, folder, lock, mayContinue);
-        }
-    }
-
-    private RemoteObject uploadBackup(ContainerRef container, BackupFolder folder, FolderLock lock, boolean mayContinue)
-            throws ObjectStoreException, CloudException, IOException {
-        StoredBackups bases = mayContinue
-                && recordedBackup(container, folder.target()).filter(last -> !last.marks().isEmpty()).isPresent()
-                        ? folder.listBackups()
-                        : new StoredBackups(List.of());
-        for (int waits = 0;; waits++) {
-            // Holds and keys may change during a wait, so they are read after it.
-            BackupContent wanted = requiredContent(container, folder.target());
-            try {
-                return uploadBackup(container, folder, lock, bases, wanted);
-            } catch (ObjectStoreException.InsufficientStorage e) {
-                if (waits < MAX_WAITS_FOR_SPACE && lock.awaitScratchSpace()) {
-                    continue;
-                }
-                if (wanted.inline() instanceof InlineObjects.None) {
-                    throw e;
-                }
-                // Releases wait for this backup, and they are what frees the disk.
-                return uploadBackup(container, folder, lock, bases, new BackupContent(wanted.key(),
-                        new InlineObjects.None()));
-            }
-        }
-    }
-
-    /** @param bases the backups that an increment may build on */
-    private RemoteObject uploadBackup(ContainerRef container, BackupFolder folder, FolderLock lock, StoredBackups bases,
-            BackupContent content)
-            throws ObjectStoreException, CloudException, IOException {
-        Epoch epoch = environment.owner().epoch(container);
-        Optional<Recorded> last = recordedBackup(container, folder.target())
-                .filter(backup -> !backup.marks().isEmpty() && content.matches(backup));
-        List<StoredBackups.Entry> parents = last.isEmpty()
-                ? List.of()
-                : bases.baseChainForNext(nameOf(last.get().object()), containers.backupTime());
-        List<Long> earlier = last.map(backup -> backup.marks().subList(0, parents.size())).orElse(List.of());
-        Path scratch = lock.newScratchFile();
-        // Take the timestamp before the snapshot, so that the snapshot covers everything up to it.
-        long made = containers.backupTime().toEpochMilli();
-        tools.failpoints().before(Step.BACKUP_COPY);
-        ContainerBackups.BackupFile copy = containers.copyTo(container, scratch, earlier.reversed().stream()
-                .findFirst(),
-                content.inline(), folder.target().name());
-        if (copy.compressible() && folder.target().compression().isOn()) {
-            CompressedFile.compress(scratch);
-        }
-        tools.failpoints().after(Step.BACKUP_COPY);
-        List<Long> marks = new ArrayList<>(copy.incremental() ? earlier : List.of());
-        copy.mark().ifPresent(marks::add);
-        BackupName name = new BackupName(copy.sequence(), epoch.term(), made);
-        BackupFolder.UploadedBackup sent = folder.put(copy.incremental()
-                ? name.withParent(parents.getLast().name())
-                : name,
-                lock.scratchSource(), content.key(), Step.BACKUP_PUT,
-                tools.time().instant(), () -> requireEpoch(container, epoch));
-        RemoteObject remote = sent.remote();
-        requireEpoch(container, epoch);
-        tools.failpoints().before(Step.BACKUP_RECORD);
-        try {
-            containers.recordBackup(container, remote, copy.sequence(),
-                    Optional.of(content.chain(marks)));
-        } catch (ObjectStoreException.Unavailable e) {
-            // The container is being deleted, so nothing would ever prune this backup.
-            folder.remove(List.of(folder.target().exactRef(remote)));
-            throw e;
-        }
-        tools.failpoints().after(Step.BACKUP_RECORD);
-        // A successor may have continued the chain that this backup replaces.
-        requireEpoch(container, epoch);
-        reportPruneResult(folder, folder.prune(sent, Step.BACKUP_PRUNE));
-        return remote;
     }
 
     /** A target of the default namespace backs up the whole cluster, and any other only its own namespace. */
@@ -450,7 +366,7 @@ public final class BackupMaker {
     }
 
     /** Updates the pruning alarm. A failure costs money but no data, so it blocks nothing. */
-    private void reportPruneResult(BackupFolder folder, BackupFolder.PruneResult pruned) {
+    void reportPruneResult(BackupFolder folder, BackupFolder.PruneResult pruned) {
         AlarmSubject subject = AlarmKind.OLD_BACKUPS.of(folder.target().name());
         switch (pruned) {
             case BackupFolder.PruneResult.Nothing _ -> {
@@ -496,7 +412,7 @@ public final class BackupMaker {
     /** Starts a new chain, because the recorded one is damaged. The leader of another group verifies that itself. */
     void replaceBackup(ContainerRef container, Target target) throws ObjectStoreException, CloudException, IOException {
         if (remoteBackups.backUpBucketAtLeader(container, target).isEmpty()) {
-            var _ = uploadBackup(container, target, false);
+            var _ = uploader.upload(container, target, Start.NEW_CHAIN);
         }
     }
 
@@ -504,17 +420,11 @@ public final class BackupMaker {
         return Optional.ofNullable(namespaceBackups.get(target.fingerprint()));
     }
 
-    private void requireEpoch(ContainerRef container, Epoch epoch) throws ObjectStoreException {
-        if (!environment.owner().epoch(container).equals(epoch)) {
-            throw BucketEpochs.leaderChangedError();
-        }
-    }
-
-    private FolderLock lockFolder(BackupFolder folder) throws IOException {
+    FolderLock lockFolder(BackupFolder folder) throws IOException {
         return locksFor(folder.target()).acquire(folder.folder());
     }
 
-    private BackupLocks locksFor(Target target) {
+    BackupLocks locksFor(Target target) {
         return locks.computeIfAbsent(target.name(), name -> new BackupLocks(environment.scratch(), name));
     }
 }

@@ -108,16 +108,21 @@ public record StoredBackups(List<Entry> all) {
         return newest().filter(entry -> entry.name.equals(name)).isPresent() && !chain(name).isEmpty();
     }
 
+    /** Returns whether the chain's base is old, or smaller than its increments together. */
+    boolean isBaseOutgrown(BackupName last, Instant now) {
+        List<Entry> chain = chain(last);
+        return !chain.isEmpty() && (chain.getFirst().name.createdAt().plus(MAX_BASE_AGE).isBefore(now)
+                || chain.stream().skip(1).mapToLong(Entry::length).sum() > chain.getFirst().length);
+    }
+
     /**
-     * The part of a chain that the next backup builds on; empty if a full one is due. A chain at its bound gives up its
+     * The part of a chain that the next increment builds on; empty if the chain cannot be continued. A chain at its bound gives up its
      * last increments, back to one that is larger than they are together, so that a change is uploaded again only a
      * logarithmic number of times.
      */
     List<Entry> baseChainForNext(BackupName last, Instant now) {
         List<Entry> chain = chain(last);
-        if (chain.isEmpty() || last.isMisdated(now) || chain.getFirst().name.createdAt().plus(MAX_BASE_AGE)
-                .isBefore(now)
-                || chain.stream().skip(1).mapToLong(Entry::length).sum() > chain.getFirst().length) {
+        if (chain.isEmpty() || last.isMisdated(now)) {
             return List.of();
         }
         int kept = chain.size();

@@ -650,6 +650,7 @@ public final class TieringEngine implements AutoCloseable {
             PeriodicTask.drain(tasks, SHUTDOWN_TIMEOUT);
             protector.close();
             backupCheck.close();
+            backups.stop();
             collector.stop(SHUTDOWN_TIMEOUT);
             jobs.close();
             auditor.jobs().close();

@@ -25,7 +25,8 @@ class StoredBackupsTest {
     /** Makes a backup and prunes, as {@link BackupMaker} does. */
     private void backUp(Instant now, boolean incremental) {
         var before = new StoredBackups(stored);
-        List<StoredBackups.Entry> parents = before.newest().filter(_ -> incremental)
+        List<StoredBackups.Entry> parents = before.newest()
+                .filter(last -> incremental && !before.isBaseOutgrown(last.name(), now))
                 .map(last -> before.baseChainForNext(last.name(), now)).orElse(List.of());
         var full = new BackupName(now.getEpochSecond(), 1, now.toEpochMilli());
         BackupName name = parents.isEmpty() ? full : full.withParent(parents.getLast().name());

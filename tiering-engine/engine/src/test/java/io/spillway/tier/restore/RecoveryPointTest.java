@@ -3,21 +3,32 @@ package io.spillway.tier.restore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 
+import io.spillway.cloud.api.CloudKey;
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.history.LaterWrites;
+import io.spillway.cluster.api.job.JobContract;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.restore.RebuildResult;
 import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.tier.backup.BackupKeys;
+import io.spillway.tier.backup.BackupName;
+import io.spillway.tier.backup.StoredBackups;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.protect.LaterWriteReview;
 import io.spillway.tier.run.RunRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 /** A restore returns a bucket to its recovery point, and nothing relies on what is beyond that point. */
 class RecoveryPointTest extends ProtectedScenario {
@@ -104,5 +115,60 @@ class RecoveryPointTest extends ProtectedScenario {
         round();
         assertThat(node.engine().awaitRunMoves("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
         assertThat(node.candidate("later").local()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("slow")
+    void theRecoveryPointAdvancesDuringTheFullBackupOfALargeBucket(boolean scheduled) throws Exception {
+        protect(BOTH);
+        for (int i = 0; i < 1900; i++) {
+            node.put("x".repeat(1000) + i, new byte[0]);
+        }
+        round();
+        assertThat(node.directory().backups().estimateBackupBytes(bucket)).isGreaterThan(16 << 20);
+        clock.advance(Duration.ofDays(31));
+        var uploading = new CountDownLatch(1);
+        var finish = new CountDownLatch(1);
+        faults.onPut((store, key, source, condition, journal) -> {
+            if (key.value().contains(bucket.value()) && key.value().endsWith(".sqlite")) {
+                uploading.countDown();
+                assertDoesNotThrow(() -> finish.await());
+            }
+            return store.put(key, source, condition, journal);
+        });
+        putInline("first", 1);
+        try (var threads = Executors.newCachedThreadPool()) {
+            try {
+                var _ = threads.submit(() -> {
+                    if (scheduled) {
+                        return node.engine().backUp("cold", _ -> {});
+                    }
+                    round();
+                    return null;
+                });
+                assertThat(uploading.await(1, TimeUnit.MINUTES)).isTrue();
+                var _ = moment();
+                putInline("second", 2);
+                threads.submit(() -> JobContract.await(() -> assertDoesNotThrow(() -> {
+                    round();
+                    return history().state(bucket).progress().recoveryPoint();
+                }).equals(Optional.of(Instant.MAX)))).get(2, TimeUnit.MINUTES);
+            } finally {
+                finish.countDown();
+            }
+        }
+        JobContract.await(() -> assertDoesNotThrow(this::baseOfRecordedBackup).isAfter(now().minusSeconds(3600)));
+
+        node.close();
+        assertThat(LostNode.of(folder, clock).restore().unusable()).isEmpty();
+        node = open();
+        assertThat(node.read("second")).isEqualTo(bytes(2, 100));
+    }
+
+    private Instant baseOfRecordedBackup() throws Exception {
+        String key = node.directory().backups().latestBackups(bucket).getFirst().object().key();
+        return StoredBackups.list(node.cloud(), BackupKeys.folder(TestNode.CLUSTER, bucket))
+                .chain(BackupName.of(new CloudKey(key)).orElseThrow()).getFirst().name().createdAt();
     }
 }
