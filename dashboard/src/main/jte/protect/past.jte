@@ -28,7 +28,7 @@
 <tr><td class="key">@template.part.icon(name = file ? "file" : "folder") @if(file)${PastFolder.name(entry.key())}@else<a href="${folder.open(entry.key())}">${PastFolder.name(entry.key())}</a>@endif</td>
 <td class="n wide">${file ? Words.size(entry.bytes()) : ""}</td><td class="wide">@if(entry.modified() != null)@template.part.time(at = entry.modified())@endif</td>
 <td>@if(entry.changed())<span class="badge warn">Changed</span>@elseif(file)<span class="muted">Unchanged</span>@endif</td>
-<td class="n">@if(visit.hasRole("operator") && file)<button class="quiet" hx-get="${folder.urlOf("preview", entry.key())}" hx-target="#content" hx-swap="innerHTML show:top" aria-label="Preview ${entry.key()}">Preview</button> <a class="button quiet" href="${folder.urlOf("content", entry.key())}" aria-label="Download ${entry.key()}">Download</a> @endif@if(visit.hasRole("operator") && (!file || entry.changed()))<button class="quiet" hx-post="${folder.rollbackUrl(entry.key(), file)}" hx-target="#answer" aria-label="Restore ${entry.key()}">Restore…</button>@endif</td></tr>
+<td class="n">@if(visit.hasRole("operator") && file)<button class="quiet" hx-get="${folder.urlOf("preview", entry.key())}" hx-target="#content" hx-swap="innerHTML show:top" aria-label="Preview ${entry.key()}">Preview</button> <a href="${folder.urlOf("content", entry.key())}" aria-label="Download ${entry.key()}">Download</a> @endif@if(visit.hasRole("operator") && (!file || entry.changed()))<button class="quiet" hx-post="${folder.rollbackUrl(entry.key(), file)}" hx-target="#answer" aria-label="Restore ${entry.key()}">Restore…</button>@endif</td></tr>
 @endfor
 </tbody>
 </table>

@@ -158,6 +158,9 @@ sealed class TransferOptions {
         List<String> losses = accepted.of(claim);
         try (TransferWatch watch = new TransferWatch(appliance, err)) {
             TransferAnswer created = watch.call(plan.apply(request));
+            if (request.containsKey("asOf")) {
+                created.requireMoment();
+            }
             boolean running = created.state() == WorkState.RUNNING;
             TransferAnswer job = watch.until(created, now -> now.state() != WorkState.PLANNING, Optional.empty());
             if (job.isOver() && !running) {

@@ -25,6 +25,13 @@ public record TransferAnswer(String transfer, String kind, String source, @Nulla
         String account, WorkState state, Phase phase, String created, @Nullable String ended, long rate,
         @Nullable String problem, Plan plan, Progress progress, @Nullable Report report, List<FindingCount> findings,
         long problems, @Nullable Selection selection, @Nullable AssessmentAnswer assessment, @Nullable Instant asOf) {
+    /** Refuses the plan of an earlier release, which ignores {@code asOf} and would export the current objects. */
+    public void requireMoment() throws AdminClient.RefusedException {
+        if (asOf == null) {
+            throw new AdminClient.RefusedException("the appliance cannot export an earlier moment; finish its upgrade");
+        }
+    }
+
     @Serdeable
     public enum Phase {
         @JsonProperty("plan")

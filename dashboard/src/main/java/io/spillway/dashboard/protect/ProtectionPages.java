@@ -33,6 +33,7 @@ import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.ProtectionAnswer;
 import io.spillway.admin.RollbackAnswer;
 import io.spillway.admin.StatusAnswer;
+import io.spillway.admin.TransferAnswer;
 import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.ProtectionCalls;
 import io.spillway.admin.call.S3Calls;
@@ -125,12 +126,11 @@ public class ProtectionPages {
     @Post("/{bucket}/exports")
     HttpResponse<String> planExport(HttpRequest<?> request, @PathVariable String bucket, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        return Visit.redirectTo("/transfers/" + visitInBucketNamespace(request, bucket)
-                .call(TransferCalls.planExport(Map.of("bucket", NamespaceName.local(bucket), "prefix",
-                        queryParameter(request, "prefix"), "asOf",
-                        parseTime(queryParameter(request, "asOf")).toString(),
-                        "folder", form.getOrDefault("folder", "").strip())))
-                .transfer());
+        TransferAnswer plan = visitInBucketNamespace(request, bucket).call(TransferCalls.planExport(Map.of("bucket",
+                NamespaceName.local(bucket), "prefix", queryParameter(request, "prefix"), "asOf",
+                parseTime(queryParameter(request, "asOf")).toString(), "folder", form.getOrDefault("folder", "").strip())));
+        plan.requireMoment();
+        return Visit.redirectTo("/transfers/" + plan.transfer());
     }
 
     /** The key and the prefix come in the query, since a form would change their line breaks. */

@@ -95,9 +95,12 @@ public class TransferPages {
     @Post("/export")
     HttpResponse<String> planExport(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        return redirectToTransfer(
-                PageAccess.currentVisit(request).call(TransferCalls.planExport(requestFields(form, "bucket",
-                        "prefix", "folder", "asOf"))));
+        Map<String, Object> wanted = requestFields(form, "bucket", "prefix", "folder", "asOf");
+        TransferAnswer plan = PageAccess.currentVisit(request).call(TransferCalls.planExport(wanted));
+        if (wanted.containsKey("asOf")) {
+            plan.requireMoment();
+        }
+        return redirectToTransfer(plan);
     }
 
     @Post("/{id}/resume")

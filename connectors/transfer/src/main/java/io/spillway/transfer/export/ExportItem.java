@@ -377,7 +377,7 @@ final class ExportItem implements Item {
                 tally.add(Count.IDENTICAL, object.size());
                 return;
             }
-            if (export.putBack.isEmpty() && !isForbidden(file)) {
+            if (!isForbidden(file)) {
                 // An import may have recorded a narrower top folder for a file that is unchanged.
                 destination.guards().protect(file);
             }

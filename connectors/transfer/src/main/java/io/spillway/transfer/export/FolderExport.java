@@ -151,7 +151,6 @@ public final class FolderExport implements Transfer {
                 .filter(top -> top.depth() == TopFolder.depthOf(prefix));
     }
 
-    /** A put-back returns files to the share that has always protected them. */
     private FolderGuards createGuards(Path root) throws IOException, ObjectStoreException {
         List<TopFolder> ancestors = new ArrayList<>();
         String prefix = request.prefix();
@@ -159,7 +158,7 @@ public final class FolderExport implements Transfer {
             bucket.current(new ObjectKey(prefix.substring(0, slash + 1))).flatMap(FolderExport::permissionsOf)
                     .ifPresent(ancestors::add);
         }
-        return new FolderGuards(root, prefix, ancestors, putBack.isPresent() || request.has(Option.KEEP_FOLDER_MODE)
+        return new FolderGuards(root, prefix, ancestors, putBack.isPresent() ? FolderGuards.RootPolicy.KEEP_ALL : request.has(Option.KEEP_FOLDER_MODE)
                 ? FolderGuards.RootPolicy.KEEP
                 : FolderGuards.RootPolicy.of(root));
     }

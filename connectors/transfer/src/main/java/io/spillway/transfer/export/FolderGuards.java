@@ -1,6 +1,7 @@
 package io.spillway.transfer.export;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -13,7 +14,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.file.FileTrees;
+import io.spillway.transfer.ShareNames;
+import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.folder.TopFolder;
 
 /**
@@ -37,7 +41,9 @@ final class FolderGuards {
         NARROW,
         REFUSE,
         /** The operator wants the folder as it is, or the folders above it keep everybody out. */
-        KEEP;
+        KEEP,
+        /** A put-back returns files to the share that has always protected them, and changes no folder there. */
+        KEEP_ALL;
 
         static RootPolicy of(Path root) throws IOException {
             if (isEmpty(root)) {
@@ -62,9 +68,10 @@ final class FolderGuards {
         this.policy = policy;
     }
 
+    /** A new file system counts as empty, although it has a lost+found. */
     static boolean isEmpty(Path folder) throws IOException {
         try (Stream<Path> entries = Files.list(folder)) {
-            return entries.findAny().isEmpty();
+            return entries.allMatch(entry -> ShareNames.isMadeByTheSystem(entry.getFileName().toString()));
         }
     }
 
@@ -84,7 +91,7 @@ final class FolderGuards {
             }
             guards.add(new Guard(folder, top));
         });
-        guards.removeIf(guard -> satisfied.contains(guard) || (policy == RootPolicy.KEEP && guard.folder.equals(root)));
+        guards.removeIf(guard -> satisfied.contains(guard) || policy == RootPolicy.KEEP_ALL || (policy == RootPolicy.KEEP && guard.folder.equals(root)));
         return guards;
     }
 
@@ -106,7 +113,12 @@ final class FolderGuards {
         for (Guard guard : unsatisfiedGuardsOf(file)) {
             if ((policy == RootPolicy.NARROW || !guard.folder.equals(root))
                     && Files.isDirectory(guard.folder, LinkOption.NOFOLLOW_LINKS)) {
-                narrow(guard);
+                try {
+                    narrow(guard);
+                } catch (FileSystemException e) {
+                    throw new IOException(FileNames.text(guard.folder) + " admits users whom the source kept out, and"
+                            + " cannot be narrowed (" + Posix.reason(e) + "); export to a new folder", e);
+                }
                 remember(guard);
             }
         }
