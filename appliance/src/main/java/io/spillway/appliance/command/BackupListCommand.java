@@ -2,10 +2,11 @@ package io.spillway.appliance.command;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -135,13 +136,19 @@ final class BackupListCommand extends ConsoleCommand implements Callable<Integer
     }
 
     private static String formatBuckets(RestorePointsAnswer points) {
-        TextTable table = new TextTable("BUCKET", "BACKUPS", "OLDEST", "NEWEST", "HISTORY SINCE");
+        TextTable table = new TextTable("BUCKET", "KEPT", "OLDEST BACKUP", "NEWEST BACKUP", "HISTORY SINCE");
         for (BucketPoints one : points.buckets()) {
             boolean none = one.backups().isEmpty();
-            table.add(one.bucket(), one.backups().size(), none ? "-" : one.backups().getFirst().made(),
-                    none ? "-" : one.backups().getLast().made(), Objects.toString(one.historySince(), "-"));
+            table.add(one.bucket(), one.backups().size(), none ? "-" : roundUp(one.backups().getFirst().made()),
+                    none ? "-" : roundUp(one.backups().getLast().made()),
+                    one.historySince() == null ? "-" : roundUp(one.historySince()));
         }
         return points.buckets().isEmpty() ? "no buckets\n" : table + "Name a bucket to see each of its backups.\n";
+    }
+
+    /** Rounds to a second that --as-of accepts. */
+    private static Instant roundUp(Instant time) {
+        return time.plusMillis(999).truncatedTo(ChronoUnit.SECONDS);
     }
 
     /** The times keep their milliseconds, so that --as-of with one of them includes that backup. */

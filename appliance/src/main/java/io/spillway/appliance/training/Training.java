@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -94,6 +95,7 @@ public final class Training {
         if (code != 0) {
             throw new IOException("the commands ended with " + code);
         }
+        exportFromBackup(work);
         TrainingClient.visitDashboard(login, BUCKET);
         if (CLUSTER_LOAD.isPositive()) {
             ClusterTraining.run(data, s3, BUCKET, CLUSTER_LOAD);
@@ -101,6 +103,15 @@ public final class Training {
             // too.
             Runtime.getRuntime().halt(0);
         }
+    }
+
+    /** A restore and an export from a backup start from the appliance's cache, so they run in this JVM. */
+    private static void exportFromBackup(Path work) throws IOException {
+        TrainingCommands.run(
+                List.of("backup", "export", "share/folder-1", work.resolve("from-backup"), "--from", "cold", "--type",
+                        "directory",
+                        "--path", work.resolve("cold"), "--recovery-key", work.resolve("recovery-key")),
+                List.of("--scratch", work));
     }
 
     /** Starts the appliance on a thread of its own, which the end of the process stops. */

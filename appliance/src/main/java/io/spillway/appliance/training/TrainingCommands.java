@@ -59,7 +59,7 @@ final class TrainingCommands {
         run(List.of("policy", "survey", share), List.of("--policy", policy, "--json"));
     }
 
-    private static void run(List<Object> command, List<Object> options) throws IOException {
+    static void run(List<Object> command, List<Object> options) throws IOException {
         String[] words = Stream.concat(command.stream(), options.stream()).map(Object::toString).toArray(String[]::new);
         int code = SpillwayCommand.run(new PrintWriter(Writer.nullWriter()),
                 new PrintWriter(System.err, true, StandardCharsets.UTF_8), words);

@@ -128,7 +128,8 @@ public class ProtectionPages {
             throws UnreachableException, RefusedException {
         TransferAnswer plan = visitInBucketNamespace(request, bucket).call(TransferCalls.planExport(Map.of("bucket",
                 NamespaceName.local(bucket), "prefix", queryParameter(request, "prefix"), "asOf",
-                parseTime(queryParameter(request, "asOf")).toString(), "folder", form.getOrDefault("folder", "").strip())));
+                parseTime(queryParameter(request, "asOf")).toString(), "folder",
+                form.getOrDefault("folder", "").strip())));
         plan.requireMoment();
         return Visit.redirectTo("/transfers/" + plan.transfer());
     }

@@ -158,9 +158,12 @@ public final class FolderExport implements Transfer {
             bucket.current(new ObjectKey(prefix.substring(0, slash + 1))).flatMap(FolderExport::permissionsOf)
                     .ifPresent(ancestors::add);
         }
-        return new FolderGuards(root, prefix, ancestors, putBack.isPresent() ? FolderGuards.RootPolicy.KEEP_ALL : request.has(Option.KEEP_FOLDER_MODE)
-                ? FolderGuards.RootPolicy.KEEP
-                : FolderGuards.RootPolicy.of(root));
+        return new FolderGuards(root, prefix, ancestors,
+                putBack.isPresent()
+                        ? FolderGuards.RootPolicy.KEEP_ALL
+                        : request.has(Option.KEEP_FOLDER_MODE)
+                                ? FolderGuards.RootPolicy.KEEP
+                                : FolderGuards.RootPolicy.of(root));
     }
 
     /** The mode in the user metadata already grants no more than the folder's ACL. */

@@ -91,7 +91,8 @@ final class FolderGuards {
             }
             guards.add(new Guard(folder, top));
         });
-        guards.removeIf(guard -> satisfied.contains(guard) || policy == RootPolicy.KEEP_ALL || (policy == RootPolicy.KEEP && guard.folder.equals(root)));
+        guards.removeIf(guard -> satisfied.contains(guard) || policy == RootPolicy.KEEP_ALL
+                || (policy == RootPolicy.KEEP && guard.folder.equals(root)));
         return guards;
     }
 
