@@ -47,6 +47,7 @@ import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.verdict.Assessment;
 import io.spillway.cluster.api.verdict.CopyClaims;
 import io.spillway.tier.restore.BackupCatalog;
+import io.spillway.tier.restore.Restore;
 import io.spillway.tier.restore.Restore.PlainBackups;
 import io.spillway.tiering.keys.RecoveredKeys.MissingKeyPolicy;
 import io.spillway.tiering.targets.RestoreSource;
@@ -214,10 +215,13 @@ final class BackupExportCommand extends ConsoleCommand implements Callable<Integ
         FileTrees.delete(configuration.node().data());
         NodeRestore.RestoreResult restored;
         try (RestoreWatch watch = new RestoreWatch(name, err())) {
-            restored = new NodeRestore(configuration, vault.masterKeys(), watch, clock).withBuckets(buckets).run(from,
-                    keys, new NodeRestore.Purpose.View(upTo));
+            restored = new NodeRestore(configuration, vault.masterKeys(), watch, clock).withBuckets(buckets)
+                    .withEnding(Restore.Ending.UNSCANNED).run(from,
+                            keys, new NodeRestore.Purpose.View(upTo));
         }
-        RebuildResult.Container backup = restored.report().rebuilt().containers().stream()
+        RebuildResult rebuilt = restored.report().rebuilt();
+        RebuildResult.Container backup = Stream.concat(rebuilt.containers().stream(),
+                rebuilt.unfinished().stream().flatMap(bucket -> bucket.fetched().stream()))
                 .filter(bucket -> bucket.name().equals(buckets.getFirst())).findFirst()
                 .orElseThrow(() -> new RefusedException("target " + name + " has no usable backup of bucket "
                         + buckets.getFirst() + findProblems(restored).stream().map("; "::concat)

@@ -79,6 +79,7 @@ class BackupExportTest extends DisasterScenario {
         production.delete("docs", "plans/b");
         production.put("docs", "only-local", content("local"));
         backUp(production, "cold");
+        String docs = production.engine().findContainer(new ContainerName("docs")).orElseThrow().ref().value();
         production.close();
         Map<Path, FileTime> before = target();
 
@@ -110,5 +111,12 @@ class BackupExportTest extends DisasterScenario {
         assertThat(export(1, "docs", "--as-of", tooEarly).err()).containsIgnoringWhitespaces("name " + oldest);
         export(0, "docs", "--as-of", oldest);
         assertThat(target()).isEqualTo(before);
+
+        Path newest = files("cold", docs).stream().filter(file -> file.toString().contains("/backups/")).toList()
+                .getLast();
+        byte[] damaged = Files.readAllBytes(newest);
+        damaged[damaged.length / 2] ^= 1;
+        Files.write(newest, damaged);
+        assertThat(export(4, "docs/plans").out()).containsIgnoringWhitespaces("cannot be used");
     }
 }

@@ -106,7 +106,12 @@ public final class Restore {
         /** Like {@link #EARLY} if the backups are large, and otherwise like {@link #WHOLE}. */
         EARLY_IF_LARGE,
         /** The node can serve its first buckets. It must finish the {@link RebuildResult#unfinished} ones. */
-        EARLY
+        EARLY,
+        /**
+         * Only for a read-only restore that no node will serve: all buckets are fetched, and may be left
+         * {@link RebuildResult#unfinished}. Each row and each object is still verified when it is read.
+         */
+        UNSCANNED
     }
 
     private enum Mode {
@@ -326,6 +331,12 @@ public final class Restore {
         var fetcher = new ContainerFetcher(sources, cluster, rebuild);
         Set<ContainerRef> wanted = rebuild.findContainers(namedBuckets);
         List<ContainerRef> left = new ArrayList<>(fetcher.smallestFirst(sources.containers(cluster), wanted));
+        if (mode == Mode.READ_ONLY && ending == Ending.UNSCANNED && sources.formerOwners(cluster).isEmpty()) {
+            Target named = sources.openTargets().getFirst().source().target();
+            if (rebuild.findDeferrable(named.name(), named.fingerprint()).containsAll(left)) {
+                rebuild.defer(Set.copyOf(left));
+            }
+        }
         // Which buckets of a former owner are restored depends on the files of their successors.
         if (mode != Mode.TAKE_OVER || ending == Ending.WHOLE || !sources.formerOwners(cluster).isEmpty()
                 || (ending == Ending.EARLY_IF_LARGE && fetcher.sizeOf(left) <= SMALL_RESTORE_BYTES)) {

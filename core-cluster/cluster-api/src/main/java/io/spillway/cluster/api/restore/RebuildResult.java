@@ -40,9 +40,13 @@ public record RebuildResult(List<Container> containers, Totals totals, List<Find
     /**
      * A container that is not yet scanned.
      *
-     * @param asOf when its backup was made; empty if that is not yet fetched, so that it cannot be read
+     * @param fetched empty if its backup is not yet fetched, so that it cannot be read
      */
-    public record Unfinished(ContainerName name, Optional<Instant> asOf) {}
+    public record Unfinished(ContainerName name, Optional<Container> fetched) {
+        public Optional<Instant> asOf() {
+            return fetched.map(Container::asOf);
+        }
+    }
 
     /**
      * A container restored to the time of its backup.

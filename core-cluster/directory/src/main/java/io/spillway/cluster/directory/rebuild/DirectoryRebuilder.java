@@ -10,6 +10,7 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -306,12 +307,14 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
                     ChunkRelink.apply(files.pathOf(ref), locator.get(), oldest);
                 }
             }
+            Map<ContainerRef, RebuildResult.Container> unscanned = new HashMap<>();
             for (Prepared each : prepareAll(names.fates(), manner)) {
                 BackupSummary file = each.file();
                 namespace.storeUsage(new Count(file.ref(), file.account(), each.result().usage()));
                 var arrival = RebuildTally.Arrival.of(file, each.fate(), each.result(), files.backupOf(file.ref()));
                 if (deferred.contains(file.ref())) {
                     UnfinishedRestore.noteArrival(scratchPath, file.ref(), arrival);
+                    arrival.container().ifPresent(container -> unscanned.put(file.ref(), container));
                     // Without work in the index, no background task looks at the bucket.
                     index.add(file.ref(), Optional.empty());
                 } else {
@@ -320,7 +323,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
                             RebuildTally.Scan.of(files.pathOf(file.ref()), file.name(), manner.volumes(), lost));
                 }
             }
-            List<RebuildResult.Unfinished> unfinished = markUnfinished(namespace);
+            List<RebuildResult.Unfinished> unfinished = markUnfinished(namespace, unscanned);
             names.missing().forEach(ref -> index.add(ref, Optional.empty()));
             // No operation of the new log is to seem older than one of the former, or than a backup that lacks it.
             index.saveTime(Stream.concat(files.summaries().values().stream().map(BackupSummary::latest),
@@ -365,14 +368,14 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
                 }).toList();
     }
 
-    private List<RebuildResult.Unfinished> markUnfinished(NamespaceRestore namespace) throws IOException {
+    private List<RebuildResult.Unfinished> markUnfinished(NamespaceRestore namespace,
+            Map<ContainerRef, RebuildResult.Container> fetched) throws IOException {
         var markers = new UnfinishedBuckets(scratchPath);
         List<RebuildResult.Unfinished> unfinished = new ArrayList<>();
         for (ContainerEntry row : namespace.entries()) {
             if (deferred.contains(row.ref())) {
                 markers.add(row.ref());
-                unfinished.add(new RebuildResult.Unfinished(row.name(), Optional.of(row.ref())
-                        .filter(files.summaries()::containsKey).map(ref -> files.backupOf(ref).made())));
+                unfinished.add(new RebuildResult.Unfinished(row.name(), Optional.ofNullable(fetched.get(row.ref()))));
             }
         }
         unfinished.sort(Comparator.comparing(RebuildResult.Unfinished::name));
