@@ -184,6 +184,9 @@ final class BackupExportCommand extends ConsoleCommand implements Callable<Integ
             }
         } catch (TransferException | ObjectStoreException | CloudException | IOException e) {
             throw new RefusedException("the export has stopped: " + e.getMessage());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new RefusedException("the export was interrupted; repeat the command to copy the rest");
         }
     }
 
