@@ -1,6 +1,7 @@
 package io.spillway.replication;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,8 +23,11 @@ import io.spillway.cluster.api.object.ObjectReader.ListRequest;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.directory.ObjectCommand;
+import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Rewrites;
 import io.spillway.cluster.directory.Section;
+import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -177,6 +181,16 @@ class WriteOrderTest extends TwoSites {
     @Test
     void deferredSectionsAndTheirDataOutlastARestart() throws Exception {
         interruptBacklog();
+        ContainerRef bucket = b.node().directory().findContainer(NAME).orElseThrow().ref();
+        Path backup = folder.resolve("backup.db");
+        long _ = b.node().directory().backups().copyTo(bucket, backup);
+        assertThat(new String(Files.readAllBytes(backup), StandardCharsets.ISO_8859_1))
+                .as("a backup without inline objects").doesNotContain("data/");
+        for (var object : a.store().list(context(), NAME, new ListRequest("data/", "", "", 1000)).objects()) {
+            assertThat(
+                    b.node().directory().propose(new ObjectCommand.AbandonWrite(bucket, WriteId.of(object.version()))))
+                    .as("the orphan sweep").isInstanceOf(Outcome.Refused.class);
+        }
         b.stop();
         b.open();
 

@@ -21,6 +21,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import com.backblaze.b2.client.structures.B2FileVersion;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.spillway.system.appliance.PackagedAppliance;
 import io.spillway.system.azure.Azurite;
@@ -267,13 +268,25 @@ final class Deployment {
         if (pairing.isPresent()) {
             Instant begun = Instant.now();
             for (String namespace : namespaces) {
-                Unavailable.await("replication", () -> secondary().json(namespace, "site status"),
+                Unavailable.await("replication",
+                        () -> unblockShredded(namespace, secondary().json(namespace, "site status")),
                         status -> status.hasNonNull("complete")
                                 && Instant.parse(status.path("complete").asText()).isAfter(begun)
                                 && model.excusesLate(status));
             }
             model.replicated = begun;
         }
+    }
+
+    /** Lets off each shredded bucket that waits for an object, which can never be read again. Returns the status. */
+    private JsonNode unblockShredded(String namespace, JsonNode status) throws Exception {
+        for (JsonNode bucket : status.path("buckets")) {
+            String name = bucket.get("name").asText();
+            if (bucket.hasNonNull("blocked") && model.shredded.contains(name)) {
+                primary.run(namespace, "site replicate --unordered", name);
+            }
+        }
+        return status;
     }
 
     void backUp(Target target) throws Exception {
