@@ -173,6 +173,7 @@ final class BackupExportCommand extends ConsoleCommand implements Callable<Integ
             try (RestoreSource from = RestoreSource.open(RestoreCommand.describe(name, target),
                     new TargetProviders(configuration.node().data(), List.of()));
                     VaultConnection vault = VaultConnection.open(configuration.encryption())) {
+                from.prefetch(false);
                 from.selectBranch(branch);
                 try (BackupMoment moment = BackupMoment.find(asOf,
                         upTo -> restore(configuration, from, vault, keys, buckets, upTo),

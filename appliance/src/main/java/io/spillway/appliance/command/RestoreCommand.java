@@ -179,6 +179,7 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
             if (formerOwner.isPresent()) {
                 from.selectFormerOwner(formerOwner.get());
             }
+            from.prefetch(!isSelective());
             from.selectBranch(branch);
             if (formerOwner.isEmpty() && !rehearse && !readOnly) {
                 confirmation.require("target %s belongs to cluster %s. ".formatted(name, from.cluster())
@@ -331,12 +332,9 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                                 Duration.ofSeconds(restored.seconds()).toString().substring(2).toLowerCase(Locale.ROOT))
                 : "start it with: spillway serve --data " + Shell.quote(data) + options.toArguments() + "\n");
         if (!restored.unfinished().isEmpty()) {
-            text.append(Paragraph.of(("its job \"restore\" then fetches %s, verifies the rows of %s, and looks for lost"
-                    + " objects and missing packs. A bucket answers 503 until it is fetched, and to writes until it is"
-                    + " verified.").formatted(
-                            Plural.count(restored.unfinished().stream().filter(bucket -> bucket.asOf() == null).count(),
-                                    "more bucket"),
-                            Plural.count(restored.unfinished().size(), "bucket"))))
+            text.append(Paragraph.of("its job \"restore\" then fetches what is not yet fetched, verifies the rows of "
+                    + Plural.count(restored.unfinished().size(), "bucket") + ", and looks for lost objects and missing"
+                    + " packs. A bucket answers 503 until it is fetched, and to writes until it is verified."))
                     .append("for the whole verdict: spillway job wait restore --data ").append(Shell.quote(data))
                     .append('\n');
         }

@@ -36,7 +36,7 @@ public record ClusterBackups(List<StoredBackups.Entry> namespace,
     }
 
     /** Lists only the backups of the namespace and of these containers. */
-    static ClusterBackups list(CloudReader target, ClusterId cluster, Set<ContainerRef> containers)
+    public static ClusterBackups list(CloudReader target, ClusterId cluster, Set<ContainerRef> containers)
             throws CloudException {
         List<String> folders = containers.size() > MAX_FOLDER_LISTINGS
                 ? List.of(BackupKeys.clusterPrefix(cluster))

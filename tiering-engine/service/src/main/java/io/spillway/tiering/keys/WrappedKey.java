@@ -24,9 +24,9 @@ import io.spillway.tiering.keys.TargetKeys.Encryption;
  * @param targetEncryption whether new data in this target is encrypted
  * @param wrapped the wrapped key in hex; empty for a destroyed key's tombstone
  */
-record WrappedKey(String id, RecoveryPublicKey recovery, String target, Encryption targetEncryption, String wrapped) {
+public record WrappedKey(String id, RecoveryPublicKey recovery, String target, Encryption targetEncryption, String wrapped) {
     /** Real key files are far smaller, so larger objects are not read. */
-    static final int MAX_BYTES = 16 << 10;
+    public static final int MAX_BYTES = 16 << 10;
     static final String TOMBSTONE_PREFIX = "destroyed-";
 
     boolean isDestroyed() {
@@ -41,12 +41,12 @@ record WrappedKey(String id, RecoveryPublicKey recovery, String target, Encrypti
     }
 
     /** Returns the prefix of a cluster's key files. */
-    static String folder(ClusterId cluster) {
+    public static String folder(ClusterId cluster) {
         return cluster + "/keys/";
     }
 
     /** Returns the prefix of one key's files. */
-    static String folder(ClusterId cluster, String id) {
+    public static String folder(ClusterId cluster, String id) {
         return folder(cluster) + id + "-";
     }
 

@@ -8,11 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 
 import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudReader.ReadRange;
+import io.spillway.cloud.api.CloudRemover;
 import io.spillway.cloud.api.CloudStore;
+import io.spillway.cloud.api.Listing;
 import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cloud.api.owner.Owner;
 import io.spillway.cloud.api.owner.TargetOwnership;
@@ -25,6 +30,7 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.directory.SealedTarget;
 import io.spillway.keys.RecoveryKey;
+import io.spillway.tier.backup.BackgroundRequest;
 import io.spillway.tier.backup.ClusterFolders;
 import io.spillway.tier.encryption.EncryptionKeys;
 import io.spillway.tier.pack.NativeName;
@@ -32,12 +38,17 @@ import io.spillway.tier.restore.ClusterBackups;
 import io.spillway.tier.targets.Compression;
 import io.spillway.tier.targets.Target;
 import io.spillway.tier.targets.Target.Layout;
+import io.spillway.tier.timeline.BackupBranches;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.keys.RecoveredKeys;
 import io.spillway.tiering.keys.TargetKeys.Encryption;
+import io.spillway.tiering.keys.WrappedKey;
 
 /** The target that a restore reads, opened from command line options because its record was lost with the node. */
 public final class RestoreSource implements AutoCloseable {
+    private static final int MAX_PREFETCHED_KEYS = 32;
+
+    private final Queue<BackgroundRequest<Object>> prefetches = new ConcurrentLinkedQueue<>();
     private final TargetRequest request;
     private final Map<String, String> settings;
     private CloudStore store;
@@ -76,13 +87,41 @@ public final class RestoreSource implements AutoCloseable {
         request.setting(TargetOptions.CLASS).ifPresent(shown -> settings.putIfAbsent(TargetOptions.CLASS, shown));
         settings.put(TargetRequest.COMPRESSION, request.compression());
         settings.putAll(request.packSettings());
-        CloudStore store = TargetProviders.open(provider, settings, request.credentials());
+        CloudStore store = new RememberedReads(TargetProviders.open(provider, settings, request.credentials()));
         try {
             return new RestoreSource(providers, request, settings, store, TargetOwnership.of(store));
         } catch (CloudException e) {
             store.close();
             throw new TierException("target " + request.name() + ": " + e.getMessage(), e);
         }
+    }
+
+    /**
+     * Starts the requests with which a restore begins, so that their round trips overlap.
+     *
+     * @param allBuckets whether the backups of all buckets will be listed
+     */
+    public void prefetch(boolean allBuckets) throws TierException {
+        ClusterId cluster = cluster();
+        CloudStore whole = store;
+        startPrefetch(() -> ClusterFolders.listOtherClusters(cluster, whole));
+        startPrefetch(() -> new BackupBranches(whole, cluster).all());
+        startPrefetch(() -> ClusterBackups.exist(whole, cluster));
+        startPrefetch(() -> allBuckets ? ClusterBackups.list(whole, cluster) : ClusterBackups.list(whole, cluster, Set.of()));
+        startPrefetch(() -> {
+            whole.listAll(WrappedKey.folder(cluster), CloudRemover.MAX_DELETES).stream().limit(MAX_PREFETCHED_KEYS)
+                    .filter(Listing.Stored.class::isInstance).map(Listing.Stored.class::cast)
+                    .forEach(key -> startPrefetch(() -> {
+                        whole.open(key.ref().ref(), ReadRange.WHOLE).close();
+                        return key;
+                    }));
+            return cluster;
+        });
+    }
+
+    /** A failure is left to the request that needs the answer. */
+    private void startPrefetch(BackgroundRequest.Requests<Object> request) {
+        prefetches.add(new BackgroundRequest<>(request));
     }
 
     /** Selects the backups of a cluster that owned the target before. */
@@ -274,6 +313,9 @@ public final class RestoreSource implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        for (BackgroundRequest<Object> next = prefetches.poll(); next != null; next = prefetches.poll()) {
+            next.close();
+        }
         store.close();
     }
 }

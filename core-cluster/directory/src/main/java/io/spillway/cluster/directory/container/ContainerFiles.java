@@ -295,8 +295,11 @@ public final class ContainerFiles implements AutoCloseable {
         damageReasons.remove(ref);
     }
 
-    /** Takes a container out of use until the next start. */
+    /** Takes a container out of use until the next start. The scan of a restore judges an unfinished one. */
     public void quarantine(ContainerRef ref, DamagedFileException e) {
+        if (unfinished.contains(ref)) {
+            return;
+        }
         damageReasons.putIfAbsent(ref, Objects.requireNonNullElse(e.getMessage(), "the bucket's file is damaged"));
         recordDamage(ref, e);
     }
