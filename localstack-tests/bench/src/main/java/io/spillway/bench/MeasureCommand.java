@@ -45,6 +45,8 @@ final class MeasureCommand implements Callable<Integer> {
         TREE,
         /** History, continuous protection, rollback and restore; only if asked for. */
         PROTECT,
+        /** The time from an empty machine to the first file, beside restic; only if asked for. */
+        RECOVERY,
         /** PUT, listing and backup of a huge bucket beside a small one; only if asked for. */
         HUGE,
         /** Moves and recalls beside very many tiered objects; only if asked for. */
@@ -90,6 +92,8 @@ final class MeasureCommand implements Callable<Integer> {
     private LineOptions line = new LineOptions();
     @Mixin
     private TreeOptions tree = new TreeOptions();
+    @Mixin
+    private RecoveryOptions recovery = new RecoveryOptions();
     @Option(names = "--protect-rows", split = ",",
             description = "for the part PROTECT: some of ${COMPLETION-CANDIDATES}; default: all")
     private Set<Protection.Row> protectRows = EnumSet.allOf(Protection.Row.class);
@@ -99,7 +103,8 @@ final class MeasureCommand implements Callable<Integer> {
     @Option(names = "--protect-seconds", defaultValue = "120",
             description = "for the part PROTECT: duration of the rows POINT and ROUNDS; default: ${DEFAULT-VALUE}")
     private int protectSeconds;
-    @Option(names = "--earlier", description = "for the part EARLIER: ./spillway of a checkout that was built")
+    @Option(names = "--earlier",
+            description = "for the parts EARLIER and RECOVERY: ./spillway of a checkout that was built")
     private Optional<Path> earlier = Optional.empty();
     @Option(names = "--rclone", defaultValue = "rclone",
             description = "for the part LINE: the program; default: ${DEFAULT-VALUE}")
@@ -163,6 +168,10 @@ final class MeasureCommand implements Callable<Integer> {
                     + FileTree.MAX_SCALE);
             return 2;
         }
+        if (!recovery.isValid()) {
+            System.err.println("The part recovery needs positive counts");
+            return 2;
+        }
         if (parts.contains(Part.SOAK) && objects.filter(count -> count < Soak.MIN_FILES).isPresent()) {
             System.err.println("The part soak needs --objects of at least " + Soak.MIN_FILES);
             return 2;
@@ -206,6 +215,8 @@ final class MeasureCommand implements Callable<Integer> {
             case TREE -> new TreeTransfers(line.smallProfile ? bed.small() : bed, tree, line, minio);
             case PROTECT -> new Protection(bed, line.shape(), minio, protectRows, protectObjects,
                     Duration.ofSeconds(protectSeconds));
+            case RECOVERY -> new Recovery(bed, recovery, line.shape(), minio, tree.restic,
+                    earlier.map(script -> Launcher.normal(script, javaOptions)));
             case HUGE -> new HugeBucket(bed, objects.orElse(10_000_000L), Duration.ofSeconds(seconds));
             case ARCHIVE -> new LargeArchive(bed, objects.orElse(10_000_000L), moved.orElse(10_000L));
             case BUCKETS -> new ManyBuckets(bed, buckets, Duration.ofSeconds(seconds));

@@ -276,6 +276,36 @@ record S3Load(URI endpoint, Credentials credentials, String bucket) {
         }
     }
 
+    /** Returns an object's bytes, as soon as the server no longer answers 503. */
+    byte[] awaitBytes(String key) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        repeatWhileUnavailable(connection -> connection.get("/" + bucket + "/" + key, "",
+                (_, piece) -> Channels.newChannel(bytes).write(piece)));
+        return bytes.toByteArray();
+    }
+
+    /** Returns when the bucket has taken an empty object. */
+    void awaitWritable() throws IOException {
+        repeatWhileUnavailable(connection -> connection.put("/" + bucket + "/written", 0, _ -> ByteBuffer.allocate(0)));
+    }
+
+    private interface Request {
+        S3Connection.Answer send(S3Connection connection) throws IOException;
+    }
+
+    private void repeatWhileUnavailable(Request request) throws IOException {
+        while (true) {
+            try (S3Connection connection = connect()) {
+                S3Connection.Answer answer = request.send(connection);
+                if (answer.status() != 503) {
+                    expect(200, answer);
+                    return;
+                }
+            }
+            LockSupport.parkNanos(5 * POLL.toNanos());
+        }
+    }
+
     private interface Operation {
         long run(long number) throws IOException;
     }

@@ -24,7 +24,8 @@ import io.spillway.tiering.keys.TargetKeys.Encryption;
  * @param targetEncryption whether new data in this target is encrypted
  * @param wrapped the wrapped key in hex; empty for a destroyed key's tombstone
  */
-public record WrappedKey(String id, RecoveryPublicKey recovery, String target, Encryption targetEncryption, String wrapped) {
+public record WrappedKey(String id, RecoveryPublicKey recovery, String target, Encryption targetEncryption,
+        String wrapped) {
     /** Real key files are far smaller, so larger objects are not read. */
     public static final int MAX_BYTES = 16 << 10;
     static final String TOMBSTONE_PREFIX = "destroyed-";

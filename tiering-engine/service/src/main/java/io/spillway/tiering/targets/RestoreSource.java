@@ -107,7 +107,8 @@ public final class RestoreSource implements AutoCloseable {
         startPrefetch(() -> ClusterFolders.listOtherClusters(cluster, whole));
         startPrefetch(() -> new BackupBranches(whole, cluster).all());
         startPrefetch(() -> ClusterBackups.exist(whole, cluster));
-        startPrefetch(() -> allBuckets ? ClusterBackups.list(whole, cluster) : ClusterBackups.list(whole, cluster, Set.of()));
+        startPrefetch(
+                () -> allBuckets ? ClusterBackups.list(whole, cluster) : ClusterBackups.list(whole, cluster, Set.of()));
         startPrefetch(() -> {
             whole.listAll(WrappedKey.folder(cluster), CloudRemover.MAX_DELETES).stream().limit(MAX_PREFETCHED_KEYS)
                     .filter(Listing.Stored.class::isInstance).map(Listing.Stored.class::cast)
