@@ -41,6 +41,7 @@ import io.spillway.cli.job.SourceCommand;
 import io.spillway.cli.protect.HistoryCommand;
 import io.spillway.cli.protect.LaterWritesCommand;
 import io.spillway.cli.protect.ProtectionCommand;
+import io.spillway.cli.protect.RecoveryTestCommand;
 import io.spillway.cli.protect.RollbackCommand;
 import io.spillway.cli.text.Paragraph;
 import io.spillway.cli.tiering.BackupCommand;
@@ -126,6 +127,7 @@ final class CommandTree {
                     new Branch("backup", BackupNoun::new,
                             new Branch("create", BackupCommand::new),
                             new Branch("list", BackupListCommand::new),
+                            new Branch("test", RecoveryTestCommand::new),
                             new Branch("export", BackupExportCommand::new),
                             new Branch("branch", BranchCommand::new),
                             new Branch("restore", RestoreCommand::new)),

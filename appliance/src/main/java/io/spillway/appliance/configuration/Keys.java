@@ -123,6 +123,12 @@ final class Keys {
             "The request budget per target and audit interval. A thousand objects need at least one request.");
     static final Key<DataSize> AUDIT_BYTES = new Key<>("tier.audit-bytes", SINGLE, ValueType.SIZE, "10GiB",
             "The download budget per cloud target and audit interval. A folder has none.");
+    static final Key<Duration> RECOVERY_TEST_EVERY = new Key<>("tier.recovery-test-every", SINGLE, ValueType.DURATION,
+            "7d", "How often the appliance tests its recovery from each target; 0s leaves that to you.");
+    static final Key<DataSize> RECOVERY_TEST_BYTES = new Key<>("tier.recovery-test-bytes", SINGLE, ValueType.SIZE,
+            "1GiB", "The download budget of one recovery test, for backups and objects.");
+    static final Key<DataSize> RECOVERY_TEST_SPACE = new Key<>("tier.recovery-test-space", SINGLE, ValueType.SIZE,
+            "8GiB", "The scratch space of one recovery test in the data directory; at most half of what is free.");
     static final Key<Optional<Path>> PRICES_CONTRACT = new Key<>("prices.contract", SINGLE, ValueType.FILE, "",
             "A price book with your contract prices; validate it with \"spillway target prices check\".");
     static final Key<Duration> SITE_RPO = new Key<>("site.rpo", SINGLE, ValueType.DURATION, "5m",
@@ -284,7 +290,8 @@ final class Keys {
             ACCOUNT_OBJECTS,
             ACCOUNT_BYTES, READERS_GRACE, RELEASE_GRACE,
             GARBAGE_GRACE, LONGEST_UPLOAD, ERASE_WITHIN, PARALLEL_MOVES, CACHE_SIZE, BESIDE_CLIENTS, TIER_INTERVAL,
-            BACKUP_INTERVAL, AUDIT_EVERY, AUDIT_REQUESTS, AUDIT_BYTES, PRICES_CONTRACT,
+            BACKUP_INTERVAL, AUDIT_EVERY, AUDIT_REQUESTS, AUDIT_BYTES, RECOVERY_TEST_EVERY, RECOVERY_TEST_BYTES,
+            RECOVERY_TEST_SPACE, PRICES_CONTRACT,
             PRICES_DISKS, SITE_RPO, IMPORT_FOLDERS, EXPORT_FOLDERS, FUNCTION_HOSTS, CLUSTER_ADDRESS, CLUSTER_PEERS,
             CLUSTER_SECRET_FILE,
             CLUSTER_LOCATION, CLUSTER_ROLE, REPLACE_AFTER, CLUSTER_TAGS,

@@ -16,7 +16,7 @@ import io.spillway.tier.move.PackLimits;
 public record TierConfiguration(Duration releaseGrace, Duration garbageGrace, Duration longestUpload,
         Duration eraseWithin, int parallelMoves, DataSize cacheSize, Optional<DataSize> besideClients,
         Duration interval,
-        Duration backupInterval, AuditSettings audit,
+        Duration backupInterval, AuditSettings audit, RecoveryTestConfiguration recoveryTests,
         Optional<Path> contract,
         Optional<String> disks) {
     /** With a shorter delay, every deletion would rewrite a whole pack. */
@@ -68,7 +68,7 @@ public record TierConfiguration(Duration releaseGrace, Duration garbageGrace, Du
                 settings.get(Keys.TIER_INTERVAL), settings.get(Keys.BACKUP_INTERVAL),
                 new AuditSettings(settings.get(Keys.AUDIT_EVERY), settings.get(Keys.AUDIT_REQUESTS),
                         settings.get(Keys.AUDIT_BYTES).bytes(), settings.get(Keys.ERASE_WITHIN)),
-                settings.get(Keys.PRICES_CONTRACT), settings.get(Keys.PRICES_DISKS));
+                RecoveryTestConfiguration.from(settings), settings.get(Keys.PRICES_CONTRACT), settings.get(Keys.PRICES_DISKS));
     }
 
     /**

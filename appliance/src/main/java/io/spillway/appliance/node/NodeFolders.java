@@ -154,7 +154,7 @@ public final class NodeFolders {
         return first ? identity.withFormat(Format1Migration.LEVEL.number()) : identity;
     }
 
-    static List<Path> makeVolumes(NodeIdentity identity, List<Path> volumes) throws StartException {
+    public static List<Path> makeVolumes(NodeIdentity identity, List<Path> volumes) throws StartException {
         List<Path> made = new ArrayList<>();
         for (Path volume : volumes) {
             if (!DirectoryChunkVolume.existsAt(volume)) {

@@ -25,6 +25,7 @@ import io.spillway.appliance.node.OutgoingConnections;
 import io.spillway.appliance.node.ReadOnlyView;
 import io.spillway.appliance.node.RestoreJobs;
 import io.spillway.appliance.node.StartException;
+import io.spillway.appliance.recovery.RecoveryTests;
 import io.spillway.appliance.survey.SurveyJobs;
 import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.ClusterNode;
@@ -233,6 +234,10 @@ public final class Appliance implements AutoCloseable {
         context.getBean(EvacuationJobs.class).start();
         context.getBean(RollbackJobs.class).start();
         context.getBean(SurveyJobs.class).start();
+        RecoveryTests tests = context.getBean(RecoveryTests.class);
+        tests.start();
+        context.getBean(ShutdownStack.class).add("recovery test schedule",
+                PeriodicTask.of("recovery test schedule", RecoveryTests.CHECK_INTERVAL, tests::startDue).startNow());
         context.getBean(ClusterNode.class).salvages().start(context.getBean(RemoteRemains.Finder.class));
         context.getBean(FunctionTriggers.class).start();
         context.getBean(ShutdownStack.class).add("offload schedules", PeriodicTask.of("offload schedules",

@@ -9,8 +9,9 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.Map;
 import java.util.Optional;
 
@@ -36,13 +37,18 @@ abstract class ServedScenario extends DisasterScenario {
         swift("PUT", "parts", "");
     }
 
-    void serve(Path data) throws Exception {
+    void serve(Path data, String... settings) throws Exception {
+        var configuration = new Configuration.Builder();
+        for (String setting : settings) {
+            configuration.set(setting);
+        }
+        InstantSource time = () -> Instant.now().plus(ahead);
         node = Appliance.start(
-                new Configuration.Builder().dataDirectory(data.toString()).s3("127.0.0.1:0")
+                configuration.dataDirectory(data.toString()).s3("127.0.0.1:0")
                         .adminAddress("127.0.0.1:0").set("swift.address=127.0.0.1:0").set("tier.release-grace=0s")
                         .build(),
                 "test",
-                Map.of(), Clock.systemUTC(), Optional.empty());
+                Map.of(), time.withZone(ZoneOffset.UTC), Optional.empty());
         Map<String, String> key = CredentialsFile.read(node.data().resolve("credentials"));
         login = http.send(HttpRequest.newBuilder(node.swift().orElseThrow())
                 .header("X-Auth-User", key.get("aws_access_key_id"))

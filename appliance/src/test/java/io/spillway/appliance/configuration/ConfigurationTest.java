@@ -54,7 +54,8 @@ class ConfigurationTest {
         assertThat(configuration.tier()).isEqualTo(new TierConfiguration(Duration.ofHours(1), Duration.ofDays(7),
                 Duration.ofDays(1), Duration.ofDays(90), 64, new DataSize(10L << 30),
                 Optional.empty(), Duration.ofSeconds(30),
-                Duration.ofDays(1), new AuditSettings(Duration.ofDays(30), 100_000, 10L << 30), Optional.empty(),
+                Duration.ofDays(1), new AuditSettings(Duration.ofDays(30), 100_000, 10L << 30),
+                new RecoveryTestConfiguration(Optional.of(Duration.ofDays(7)), 1L << 30, 8L << 30), Optional.empty(),
                 Optional.empty()));
         assertThat(configuration.s3()).isEqualTo(
                 new S3Configuration(new HostPort("127.0.0.1", 9320), Optional.empty(), "us-east-1",
@@ -96,6 +97,9 @@ class ConfigurationTest {
                   audit-every: 7d
                   audit-requests: 500
                   audit-bytes: 1GiB
+                  recovery-test-every: 0s
+                  recovery-test-bytes: 1MiB
+                  recovery-test-space: 2MiB
                 cluster:
                   address: 10.0.0.1:9322
                   location: paris.room1
@@ -142,6 +146,8 @@ class ConfigurationTest {
                 .set("tier.interval=10s")
                 .set("tier.backup-interval=12h")
                 .set("tier.audit-every=7d").set("tier.audit-requests=500").set("tier.audit-bytes=1GiB")
+                .set("tier.recovery-test-every=0s").set("tier.recovery-test-bytes=1MiB")
+                .set("tier.recovery-test-space=2MiB")
                 .set("prices.contract=/etc/prices.yaml").set("prices.disks=12.50").set("site.rpo=15m")
                 .set("functions.allowed-hosts=api.example.com")
                 .set("swift.address=0.0.0.0:8080").set("swift.keystone.url=https://keystone.example.com:5000/v3")
@@ -182,6 +188,7 @@ class ConfigurationTest {
                 Duration.ofDays(2), Duration.ofDays(60), 8, new DataSize(1 << 20), Optional.of(new DataSize(1 << 30)),
                 Duration.ofSeconds(10),
                 Duration.ofHours(12), new AuditSettings(Duration.ofDays(7), 500, 1 << 30, Duration.ofDays(60)),
+                new RecoveryTestConfiguration(Optional.empty(), 1 << 20, 2 << 20),
                 Optional.of(Path.of("/etc/prices.yaml")), Optional.of("12.50")));
         assertThat(configuration.s3()).isEqualTo(
                 new S3Configuration(new HostPort("0.0.0.0", 80), Optional.of("s3.example.com"), "eu-west-3",

@@ -5,7 +5,7 @@ import java.util.List;
 
 import io.spillway.policy.forecast.TrafficLog.Purpose;
 
-/** The health checks, listings and audits of one target in a replay. */
+/** The health checks, listings, audits and recovery tests of one target in a replay. */
 record AuditModel(SimulatedScheduler agenda, TrafficLog log, Conditions.Upkeep settings, PackModel packs,
         BackupModel backups, Destination target) {
     static final int PAGE_SIZE = 1000;
@@ -15,11 +15,30 @@ record AuditModel(SimulatedScheduler agenda, TrafficLog log, Conditions.Upkeep s
     private static final int REQUESTS_PER_LISTING = 5;
     private static final int REQUESTS_PER_VERIFICATION = 3;
     private static final double SAMPLE_BYTES = 256 << 10;
+    /** A recovery test reads at most this many versions, and about this many bytes with each request. */
+    private static final double MAX_TESTED_VERSIONS = 50_000;
+    private static final double TEST_READ_BYTES = 4 << 20;
 
     void start() {
         recordDailyTraffic();
         agenda.scheduleEvery(DAY, _ -> recordDailyTraffic());
         agenda.scheduleEvery(settings.auditEvery(), this::audit);
+        settings.testEvery().ifPresent(every -> agenda.scheduleEvery(every, this::testRecovery));
+    }
+
+    /** A recovery test reads the backups, and then packs as far as its budget goes. Archives are not read. */
+    private void testRecovery(double times) {
+        Traffic restore = backups.readingNewest(target.name());
+        double restored = Math.min(restore.egress(), (double) settings.testBytes());
+        List<PackModel.Pack> all = target.isArchive() ? List.of() : packs.livePacksIn(target.name()).toList();
+        double bytes = all.stream().mapToDouble(pack -> pack.bytes).sum();
+        double share = Math.min(1, Math.min((settings.testBytes() - restored) / Math.max(1, bytes),
+                MAX_TESTED_VERSIONS / Math.max(1, all.stream().mapToDouble(pack -> pack.versions).sum())));
+        log.add(target.name(), Purpose.AUDITS, agenda.now(), Traffic.metadataRequests(4, 1)
+                .plus(Traffic.reading(restore.reads(), restored))
+                .plus(Traffic.reading(share * (2 * all.stream().mapToDouble(pack -> pack.count).sum()
+                        + bytes / TEST_READ_BYTES), share * bytes))
+                .times(times));
     }
 
     /** A protecting target is checked hourly: its owner, and listings of open uploads, backups, settings and keys. */

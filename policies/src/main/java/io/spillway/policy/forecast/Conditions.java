@@ -60,10 +60,13 @@ public record Conditions(Optional<Policy> pressed, Map<Budget.Limit, Double> spe
      * @param inlineBytes the size up to which an object's data is part of its bucket's backup
      * @param heartbeat between two steps of an idle target's timeline; empty for an engine without timelines
      * @param checkEvery between two checks of the backups in a protecting target
+     * @param testEvery between two recovery tests of a target; empty if none are scheduled
+     * @param testBytes the most that one of them downloads
      */
     public record Upkeep(Duration releaseGrace, Duration undelete, Duration garbageGrace, Duration dead,
             Duration backupEvery, Duration watchEvery, Duration auditEvery, long auditRequests, long auditBytes,
-            long inlineBytes, Optional<Duration> heartbeat, Duration checkEvery) {}
+            long inlineBytes, Optional<Duration> heartbeat, Duration checkEvery, Optional<Duration> testEvery,
+            long testBytes) {}
 
     Duration delay(Function<Upkeep, Duration> setting) {
         return upkeep.map(setting).orElse(Duration.ZERO);

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 import io.spillway.policy.Budget;
@@ -17,6 +18,7 @@ import io.spillway.policy.fact.Facts;
 import io.spillway.policy.forecast.Conditions;
 import io.spillway.policy.forecast.Conditions.Link;
 import io.spillway.policy.forecast.Version;
+import io.spillway.policy.price.Money;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.policy.price.TariffId;
 import org.assertj.core.data.Offset;
@@ -108,10 +110,22 @@ class PrognosisTest {
         Bill bill = bill(MOVE, 1, FAST, Instant.MIN,
                 Optional.of(new Conditions.Upkeep(Duration.ofHours(1), week, week, month,
                         Duration.ofDays(1), Duration.ofMinutes(5), month, 100_000, 0, 0, Optional.empty(),
-                        Duration.ofHours(1))));
+                        Duration.ofHours(1), Optional.empty(), 0)));
 
         assertThat(bill.total().requests()).isCloseTo(365L * (288 + 144 * 6 + 7) + 12 * 2 * 2, Offset.offset(100L));
         assertThat(caveats(bill)).contains("even while all buckets are idle");
+    }
+
+    @Test
+    void theWeeklyRecoveryTestsDownloadTheirBudget() {
+        Duration week = Duration.ofDays(7);
+        Duration month = Duration.ofDays(30);
+        Function<Long, Double> cost = budget -> bill(MOVE, 1024, FAST, Instant.MIN,
+                Optional.of(new Conditions.Upkeep(Duration.ofHours(1), week, week, month, month, month, month, 100_000,
+                        0, 0, Optional.empty(), month, Optional.of(week), budget)))
+                .total().months().stream().mapToDouble(Money::amount).sum();
+
+        assertThat(cost.apply(200 * GIB) - cost.apply(100 * GIB)).isCloseTo(52 * 100 * 0.09, Offset.offset(10.0));
     }
 
     @Test
@@ -120,7 +134,7 @@ class PrognosisTest {
         // With the higher limit, all objects count as inline.
         List<Double> secondMonth = Stream.of(0L, GIB).map(inlineBytes -> bill(MOVE, 4096, FAST, Instant.MIN,
                 Optional.of(new Conditions.Upkeep(Duration.ofHours(1), month, month, month, month, month, month, 0, 0,
-                        inlineBytes, Optional.empty(), month)))
+                        inlineBytes, Optional.empty(), month, Optional.empty(), 0)))
                 .total().months().get(1).amount()).toList();
 
         assertThat(secondMonth.getLast()).isCloseTo(secondMonth.getFirst(), Offset.offset(0.01));

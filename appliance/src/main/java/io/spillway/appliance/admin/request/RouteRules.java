@@ -21,7 +21,7 @@ record RouteRules(String method, String path) {
             "policies/check",
             "policies/from-lifecycle", "policies/lifecycles/pause", "policies/runs/*/settle", "policy-plans",
             "put-backs", "recall-jobs",
-            "recall-jobs/*/cancel", "recall-jobs/*/pause", "recall-jobs/*/resume", "recalls", "recovery/checks",
+            "recall-jobs/*/cancel", "recall-jobs/*/pause", "recall-jobs/*/resume", "recalls", "recovery/checks", "recovery-tests",
             "rollbacks/*/cancel",
             "simulations",
             "site/buckets/check", "site/drills", "site/proofs", "sso/*/tests", "target-audits", "target-probes",

@@ -6,6 +6,7 @@ import java.util.Map;
 import io.spillway.admin.Call;
 import io.spillway.admin.LaterWritesAnswer;
 import io.spillway.admin.ProtectionAnswer;
+import io.spillway.admin.RecoveryTestAnswer;
 import io.spillway.admin.RollbackAnswer;
 
 /** The calls for protection, history and rollback. */
@@ -76,5 +77,13 @@ public final class ProtectionCalls {
     /** Cancels a rollback, and forgets it if it was only planned. */
     public static Call<RollbackAnswer> cancel(String id) {
         return Call.post(RollbackAnswer.class, "/v1/rollbacks/%s/cancel", id);
+    }
+
+    public static Call<RecoveryTestAnswer> startRecoveryTest(String target) {
+        return Call.post(RecoveryTestAnswer.class, "/v1/recovery-tests").with(Map.of("target", target));
+    }
+
+    public static Call<RecoveryTestAnswer> recoveryTest(String id) {
+        return Call.get(RecoveryTestAnswer.class, "/v1/recovery-tests/%s", id);
     }
 }

@@ -45,11 +45,11 @@ public record EngineSettings(int parallelMoves, long rateUnderClientLoad, boolea
     }
 
     /** Returns the settings that a cost forecast needs. */
-    public Conditions.Upkeep upkeep(Duration backupEvery, long inlineBytes) {
+    public Conditions.Upkeep upkeep(Duration backupEvery, long inlineBytes, Optional<Duration> testEvery, long testBytes) {
         return new Conditions.Upkeep(move.releaseGrace(), Expiry.UNDELETE_PERIOD, collect.grace(),
                 move.packs().compactionDelay(),
                 backupEvery, TargetWatch.CHECK_INTERVAL,
                 audit.every(), audit.requests(), audit.bytes(), inlineBytes, Optional.of(Timeline.HEARTBEAT_INTERVAL),
-                BackupCheck.CHECK_INTERVAL);
+                BackupCheck.CHECK_INTERVAL, testEvery, testBytes);
     }
 }

@@ -212,7 +212,7 @@ class PlanBillAndRunTest {
                                 TestNode.GARBAGE_GRACE,
                                 TestNode.DEAD,
                                 DAY.multipliedBy(BACKUP_DAYS), DAY, AUDITS.every(), AUDITS.requests(), AUDITS.bytes(),
-                                8 << 10, Optional.empty(), DAY))));
+                                8 << 10, Optional.empty(), DAY, Optional.empty(), 0))));
     }
 
     /** Does what the appliance's schedulers do, and returns how many bytes each rule has moved or deleted. */

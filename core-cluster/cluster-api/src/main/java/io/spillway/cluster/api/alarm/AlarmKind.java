@@ -149,6 +149,8 @@ public enum AlarmKind {
             "Find out what else writes to the target, and audit it"),
     RESTORE_CHECK(CRITICAL, "restore from target $1", "/targets",
             "a $0 may be incomplete", "Correct the cause, and back up again"),
+    RECOVERY_TEST(CRITICAL, "recovery test of target $1", "/protection/report",
+            "the $0 has failed or is overdue", "Correct the cause, and test again"),
     // Policies.
     POLICY_FROZEN(WARNING, "policy $1", "/policies",
             "$0 is frozen: it moves and expires nothing", "Correct the policy, and apply it"),

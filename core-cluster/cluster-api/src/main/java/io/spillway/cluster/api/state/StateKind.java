@@ -132,6 +132,8 @@ public enum StateKind {
     MARKERS("IAM revisions, set-up markers and marks of deleted root keys",
             settings(NAME, ANY_NODE, "iam/revision/", "initial-bucket/", "admin-keys-moved", "deleted-root-key/"),
             Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
+    RECOVERY_TESTS("recovery tests",
+            settings(APPLIANCE, LEADER, "recovery-test/"), Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
     STATISTICS("statistics and alert deliveries",
             settings(APPLIANCE, LEADER, "statistics/", "alert-log/"), Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
     UPKEEP("volume marks, repair progress, lost objects and revoked certificates",

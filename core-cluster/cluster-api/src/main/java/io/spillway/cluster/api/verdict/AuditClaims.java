@@ -28,5 +28,13 @@ public final class AuditClaims {
             "what the targets hold can be restored", "what the targets hold is not shown to be restorable", BACKUPS,
             COMPARED, INTACT, READ);
 
+    public static final Check BACKUPS_RESTORED = Check.of("backups-restored", "the buckets' backups were restored",
+            Check.Kind.SAMPLE);
+    public static final Check OBJECTS_READ = Check.of("objects-read",
+            "objects were read from the target and match their checksums", Check.Kind.SAMPLE);
+    public static final Claim RECOVERY_TESTED = Claim.of("recovery-tested",
+            "recovery from the target works with the appliance's own keys",
+            "recovery from the target is not shown to work", JobClaims.ENDED, BACKUPS_RESTORED, OBJECTS_READ);
+
     private AuditClaims() {}
 }

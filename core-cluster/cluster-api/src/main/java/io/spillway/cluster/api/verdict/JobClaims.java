@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 import io.spillway.cluster.api.job.JobState;
+
 /** What a job claims when it has ended. */
 public final class JobClaims {
     public static final Check ENDED = Check.of("ended", "the job has run to its end", Check.Kind.ESSENTIAL);
@@ -36,6 +37,7 @@ public final class JobClaims {
             case "offload" -> CopyClaims.OFFLOADED;
             case "export", "put-back" -> CopyClaims.EXPORTED;
             case "audit" -> AuditClaims.AUDIT_DONE;
+            case "recovery-test" -> AuditClaims.RECOVERY_TESTED;
             case "recall", "batch" -> SELECTION_DONE;
             default -> DONE;
         };

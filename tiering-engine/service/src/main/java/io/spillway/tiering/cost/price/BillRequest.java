@@ -46,7 +46,8 @@ public record BillRequest(Map<String, String> targets, Optional<String> staying,
     public static final BillRequest NO_ASSUMPTIONS = new BillRequest(Map.of(), Optional.empty(), 0, new Growth.None(),
             Optional.empty(), Optional.empty(), 0);
     /** The background traffic of an appliance with default settings. */
-    private static final Conditions.Upkeep DEFAULT_UPKEEP = EngineSettings.DEFAULT.upkeep(Duration.ofDays(1), 8 << 10);
+    private static final Conditions.Upkeep DEFAULT_UPKEEP = EngineSettings.DEFAULT.upkeep(Duration.ofDays(1), 8 << 10,
+            Optional.of(Duration.ofDays(7)), 1L << 30);
     /** A misspelt provider would otherwise cause a warning for each storage class. */
     private static final int MAX_WARNINGS = 5;
 

@@ -1,0 +1,218 @@
+package io.spillway.appliance.recovery;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
+
+import io.spillway.appliance.recovery.RecoveryTest.BucketResult;
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmSubject;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.job.JobRefusedException;
+import io.spillway.cluster.api.job.JobRun;
+import io.spillway.cluster.api.job.JobRunner;
+import io.spillway.cluster.api.job.JobState;
+import io.spillway.cluster.api.name.HexId;
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
+import io.spillway.cluster.api.state.TypedTable;
+import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.tier.restore.RestoreException;
+import io.spillway.tiering.targets.TargetRequest;
+
+/** Tests the recovery from each target, on schedule and on request, one target at a time. */
+public final class RecoveryTests extends JobRunner<RecoveryTest> {
+    public static final Duration CHECK_INTERVAL = Duration.ofSeconds(20);
+    private static final RowCodec<RecoveryTest> JOBS = RowLayout.RECOVERY_TEST
+            .of((_, row) -> Cbor.decodeBase64(row, RecoveryTest.class), Cbor::encodeBase64);
+    private static final RowCodec<BucketResult> BUCKETS = RowLayout.RECOVERY_TEST_BUCKET
+            .of((_, row) -> Cbor.decodeBase64(row, BucketResult.class), Cbor::encodeBase64);
+    private static final RowCodec<Schedule> SCHEDULES = RowLayout.RECOVERY_TEST_SCHEDULE
+            .of((_, row) -> Cbor.decodeBase64(row, Schedule.class), Cbor::encodeBase64);
+    /** This keeps a year of weekly tests of two targets, for the report. */
+    private static final int MAX_FINISHED_JOBS = 110;
+    /** A failed test is repeated after this time, and a test that has not ended by then is overdue. */
+    private static final Duration DAY = Duration.ofDays(1);
+
+    private final RecoveryTrial.Ports ports;
+    private final TargetRecords records;
+    private final Set<String> alarmedTargets = ConcurrentHashMap.newKeySet();
+
+    /**
+     * @param since when the last test ended, or when the target was first seen
+     * @param failure why the last test has failed
+     */
+    record Schedule(Instant since, Optional<String> failure) {}
+
+    public RecoveryTests(RecoveryTrial.Ports ports, TargetRecords records, Host host) {
+        super("recovery test", JOBS, MAX_FINISHED_JOBS, host);
+        this.ports = ports;
+        this.records = records;
+    }
+
+    /** Returns the targets that this appliance writes its backups to. */
+    public List<String> targets() {
+        return records.list().stream().filter(target -> !TargetRequest.isReadOnly(target.settings()))
+                .map(TargetRecord::name).toList();
+    }
+
+    /** Returns the last result of each bucket that was tested in a target, by the bucket's reference. */
+    public Map<String, BucketResult> bucketResults(String target) {
+        return bucketTable(target).all();
+    }
+
+    private TypedTable<BucketResult> bucketTable(String target) {
+        return BUCKETS.under(target + "/").in(host().stateStore());
+    }
+
+    /** Returns when the target's next test is due; empty if none is scheduled. */
+    public Optional<Instant> nextTest(String target) {
+        Instant now = host().clock().instant();
+        return ports.configuration().every().flatMap(every -> SCHEDULES.in(host().stateStore()).find(target)
+                // A time in the future comes from a clock that was set back.
+                .map(last -> last.since.isAfter(now.plus(DAY))
+                        ? now
+                        : last.since.plus(last.failure.isPresent() && DAY.compareTo(every) < 0 ? DAY : every)));
+    }
+
+    /** Begins a test, or returns the one that the target already has. */
+    public synchronized RecoveryTest begin(String target) throws JobRefusedException, ObjectStoreException {
+        ports.engine().directory().levels().require(FormatLevel.V27, "a recovery test");
+        if (!targets().contains(target)) {
+            throw new JobRefusedException("this appliance writes to no target \"" + NamespaceName.local(target)
+                    + "\"; see: spillway target list");
+        }
+        Optional<RecoveryTest> open = findOpen(target);
+        Instant now = host().clock().instant();
+        return open.isPresent()
+                ? open.get()
+                : add(new RecoveryTest(HexId.timeOrdered(now.toEpochMilli(), ThreadLocalRandom.current()), target, now,
+                        JobState.RUNNING, Optional.empty(), RecoveryTest.Findings.NONE), Integer.MAX_VALUE);
+    }
+
+    private Optional<RecoveryTest> findOpen(String target) {
+        return list().stream().filter(test -> test.target().equals(target) && !test.state().isOver()).findFirst();
+    }
+
+    /** Begins the tests that are due, and updates the alarms. */
+    public void startDue() throws JobRefusedException, ObjectStoreException {
+        boolean responsible = host().leads().getAsBoolean()
+                && ports.engine().directory().levels().current().isAtLeast(FormatLevel.V27);
+        List<String> targets = responsible ? targets() : List.of();
+        alarmedTargets.stream().filter(target -> !targets.contains(target)).toList()
+                .forEach(target -> setAlarm(target, Optional.empty()));
+        if (!responsible) {
+            return;
+        }
+        TypedTable<Schedule> schedules = SCHEDULES.in(host().stateStore());
+        for (String removed : schedules.ids().stream().filter(target -> !targets.contains(target)).toList()) {
+            forgetBucketsExcept(removed, Set.of());
+            schedules.delete(removed);
+        }
+        Instant now = host().clock().instant();
+        for (String target : targets) {
+            if (!schedules.contains(target)) {
+                schedules.put(target, new Schedule(now, Optional.empty()));
+            }
+            Optional<Instant> due = nextTest(target).filter(time -> !time.isAfter(now));
+            Optional<RecoveryTest> open = findOpen(target);
+            if (due.isPresent() && open.isEmpty() && !wasCancelledWithinADay(target, now)) {
+                open = Optional.of(begin(target));
+            }
+            setAlarm(target, schedules.find(target).flatMap(Schedule::failure).map("has failed: "::concat)
+                    .or(describeDelay(due, open, now)));
+        }
+    }
+
+    private boolean wasCancelledWithinADay(String target, Instant now) {
+        return list().stream().filter(test -> test.target().equals(target)).findFirst()
+                .filter(last -> last.state() == JobState.CANCELLED && last.begun().plus(DAY).isAfter(now)).isPresent();
+    }
+
+    /** A test that has just begun is not late, even if the appliance was off when it was due. */
+    private static Supplier<Optional<String>> describeDelay(Optional<Instant> due, Optional<RecoveryTest> open,
+            Instant now) {
+        return () -> due
+                .filter(time -> time.plus(DAY).isBefore(now)
+                        && open.filter(test -> test.begun().plus(DAY).isAfter(now) && test.problem().isEmpty()
+                                && test.state().isActive()).isEmpty())
+                .map(time -> "is overdue since " + time.truncatedTo(ChronoUnit.SECONDS) + ": "
+                        + open.map(test -> test.problem().orElse("job " + test.id() + " is " + test.state().label()))
+                                .orElse("it was cancelled"));
+    }
+
+    private void setAlarm(String target, Optional<String> problem) {
+        AlarmSubject subject = AlarmKind.RECOVERY_TEST.of(target);
+        problem.ifPresentOrElse(why -> {
+            alarmedTargets.add(target);
+            ports.engine().alarmBook().raise(subject,
+                    why + ". Correct that, then run: spillway backup test --from " + NamespaceName.local(target));
+        }, () -> {
+            alarmedTargets.remove(target);
+            ports.engine().alarmBook().clear(subject);
+        });
+    }
+
+    private void forgetBucketsExcept(String target, Set<String> kept) throws ObjectStoreException {
+        for (String bucket : bucketTable(target).ids()) {
+            if (!kept.contains(bucket)) {
+                bucketTable(target).delete(bucket);
+            }
+        }
+    }
+
+    /** One test at a time bounds the scratch space and the memory. */
+    @Override
+    protected boolean mayStart(RecoveryTest job) {
+        return runs().isEmpty();
+    }
+
+    @Override
+    protected boolean interruptsOnStop() {
+        return !isStarted();
+    }
+
+    /** A test that cannot run has failed, and the schedule repeats it. Only storing its result is retried. */
+    @Override
+    protected PeriodicTask.Work createStep(JobRun<RecoveryTest> run) {
+        return () -> {
+            String target = run.job().target();
+            RecoveryTest ended = runTrial(run, target);
+            run.throttle().throwIfStopped();
+            SCHEDULES.in(host().stateStore()).put(target, new Schedule(host().clock().instant(), ended.failure()));
+            setAlarm(target, ended.failure().map("has failed: "::concat));
+            run.checkpoint(_ -> ended);
+        };
+    }
+
+    private RecoveryTest runTrial(JobRun<RecoveryTest> run, String target) throws ObjectStoreException {
+        var trial = new RecoveryTrial(ports, target, bucketResults(target), findings -> {
+            run.throttle().throwIfStopped();
+            run.report(test -> test.withFindings(findings));
+        });
+        try {
+            trial.run();
+        } catch (CloudException | IOException | ObjectStoreException | RestoreException e) {
+            return run.job().withState(JobState.FAILED, Optional.of(String.valueOf(e.getMessage())));
+        }
+        forgetBucketsExcept(target, trial.backedUpBuckets());
+        for (Map.Entry<String, BucketResult> result : trial.results().entrySet()) {
+            bucketTable(target).put(result.getKey(), result.getValue());
+        }
+        return run.job().withState(JobState.DONE);
+    }
+}
