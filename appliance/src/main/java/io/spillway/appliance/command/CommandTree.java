@@ -128,6 +128,7 @@ final class CommandTree {
                             new Branch("create", BackupCommand::new),
                             new Branch("list", BackupListCommand::new),
                             new Branch("test", RecoveryTestCommand::new),
+                            new Branch("report", RecoveryReportCommand::new),
                             new Branch("export", BackupExportCommand::new),
                             new Branch("branch", BranchCommand::new),
                             new Branch("restore", RestoreCommand::new)),

@@ -117,6 +117,13 @@ public final class ProtectionReport {
                 .toList();
     }
 
+    /** Returns the greatest age that a bucket's policy promises for its recovery point, if it names a target. */
+    public Optional<Duration> promisedAge(ContainerEntry bucket) {
+        return policies.governingPolicy(bucket.account().value(), bucket.name().value())
+                .map(version -> version.policy().protect()).filter(protect -> protect.target().isPresent())
+                .map(protect -> ProtectionAlarms.promisedAge(protect.every()));
+    }
+
     /** An answer, with the name that tells its namespace. */
     public record Row(ContainerName bucket, ProtectionAnswer answer) {}
 

@@ -12,8 +12,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-import io.spillway.cluster.ClusterNode;
-import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
@@ -35,7 +33,7 @@ import io.spillway.tier.targets.Target;
  * @param failed is told of each version that is missing or damaged
  * @param heartbeat may throw to stop the reads
  */
-record ObjectSample(ClusterNode store, RemoteChunks remote, Target target, Consumer<String> failed, Runnable heartbeat) {
+record ObjectSample(RecoveryTrial.RestoredStore store, Target target, Consumer<String> failed, Runnable heartbeat) {
     /** This bounds the memory and the time of one trial. */
     static final long MAX_VERSIONS = 50_000;
     private static final int BATCH_BYTES = 4 << 20;
@@ -57,7 +55,7 @@ record ObjectSample(ClusterNode store, RemoteChunks remote, Target target, Consu
     record Result(Totals totals, long cursor) {}
 
     RemoteObjects.RemoteUsage usageOf(ContainerEntry bucket) throws ObjectStoreException {
-        return store.directory().remoteObjects().usageByTarget(bucket.ref(), this::isInTarget).values().stream()
+        return store.packs().usageByTarget(bucket.ref(), this::isInTarget).values().stream()
                 .reduce(RemoteObjects.RemoteUsage.NOTHING, RemoteObjects.RemoteUsage::plus);
     }
 
@@ -73,7 +71,7 @@ record ObjectSample(ClusterNode store, RemoteChunks remote, Target target, Consu
             return new Result(new Totals(versions, 0, versions, 0, 0), cursor);
         }
         List<Held> packs = selectPacks(bucket, cursor, maxBytes, maxVersions);
-        Map<Long, List<Intent.Generation>> byPack = store.directory().remoteObjects().versionsIn(bucket.ref(), packs)
+        Map<Long, List<Intent.Generation>> byPack = store.packs().versionsIn(bucket.ref(), packs)
                 .stream().collect(Collectors.groupingBy(RemoteObjects.Packed::object,
                         Collectors.mapping(packed -> packed.version().generation(), Collectors.toList())));
         Totals totals = new Totals(versions, 0, 0, 0, 0);
@@ -100,7 +98,7 @@ record ObjectSample(ClusterNode store, RemoteChunks remote, Target target, Consu
         List<ObjectStat> batch = new ArrayList<>();
         long batchBytes = 0;
         for (Intent.Generation version : versions) {
-            Optional<ObjectStat> stat = store.directory().candidates().stat(bucket, version);
+            Optional<ObjectStat> stat = store.versions().stat(bucket, version);
             if (stat.isPresent() && version.length() > BATCH_BYTES) {
                 totals = totals.plus(readSingly(bucket, stat.get(), maxBytes));
             } else if (stat.isPresent()) {
@@ -123,7 +121,7 @@ record ObjectSample(ClusterNode store, RemoteChunks remote, Target target, Consu
         long bytes = 0;
         long versions = 0;
         for (long[] range : List.of(new long[]{cursor, Long.MAX_VALUE}, new long[]{0, cursor})) {
-            List<Held> page = store.directory().remoteObjects().page(bucket.ref(), range[0], RemoteObjects.PAGE_SIZE);
+            List<Held> page = store.packs().page(bucket.ref(), range[0], RemoteObjects.PAGE_SIZE);
             while (!page.isEmpty() && page.getFirst().id() <= range[1]) {
                 for (Held pack : page) {
                     if (pack.id() <= range[1] && pack.versions() > 0 && isInTarget(pack.object())) {
@@ -135,7 +133,7 @@ record ObjectSample(ClusterNode store, RemoteChunks remote, Target target, Consu
                         selected.add(pack);
                     }
                 }
-                page = store.directory().remoteObjects().page(bucket.ref(), page.getLast().id(),
+                page = store.packs().page(bucket.ref(), page.getLast().id(),
                         RemoteObjects.PAGE_SIZE);
             }
         }
@@ -145,7 +143,7 @@ record ObjectSample(ClusterNode store, RemoteChunks remote, Target target, Consu
     private Totals readTogether(ContainerEntry bucket, List<ObjectStat> versions)
             throws IOException, ObjectStoreException {
         heartbeat.run();
-        List<Optional<ObjectContent>> contents = store.batchReads().fetchFromTargets(bucket.name(), versions);
+        List<Optional<ObjectContent>> contents = store.reads().fetchFromTargets(bucket.name(), versions);
         Totals totals = Totals.NONE;
         for (int i = 0; i < versions.size(); i++) {
             Optional<ObjectContent> content = contents.get(i);
@@ -160,10 +158,10 @@ record ObjectSample(ClusterNode store, RemoteChunks remote, Target target, Consu
             throws IOException, ObjectStoreException {
         return verify(bucket, version, () -> {
             try {
-                return store.batchReads().openInTarget(bucket.name(), version);
+                return store.reads().openInTarget(bucket.name(), version);
             } catch (ObjectStoreException.KeyRefused _) {
                 // Only its client has the key, so the ciphertext is verified.
-                return store.reader(remote).get(CONTEXT, version.ref());
+                return store.storedBytes().get(CONTEXT, version.ref());
             }
         }, maxBytes);
     }

@@ -23,11 +23,13 @@ import io.spillway.appliance.recovery.RecoveryTest.BucketResult;
 import io.spillway.appliance.recovery.RecoveryTest.Findings;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.owner.TargetOwnership;
-import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.object.BatchReads;
+import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
@@ -83,7 +85,16 @@ public final class RecoveryTrial {
     /** Opens the restored data directory in a folder. The store has the appliance's keys. */
     @FunctionalInterface
     public interface StoreOpener {
-        ClusterNode open(Path data, RemoteChunks remote) throws IOException;
+        RestoredStore open(Path data, RemoteChunks remote) throws IOException;
+    }
+
+    /** @param storedBytes reads versions without decrypting them */
+    public record RestoredStore(RemoteObjects packs, Candidates versions, BatchReads reads, ObjectReader storedBytes,
+            Runnable closer) implements AutoCloseable {
+        @Override
+        public void close() {
+            closer.run();
+        }
     }
 
     /** @param bytes that a restore of the bucket downloads */
@@ -196,10 +207,10 @@ public final class RecoveryTrial {
             backupFailures.addFirst("the newest backup of the settings is missing or cannot be used");
         }
         restored = buckets.size();
-        var remote = new CloudRemoteChunks(ports.targets::readableThrottled);
-        try (ClusterNode store = ports.stores.open(ports.scratch, remote)) {
+        try (RestoredStore store = ports.stores.open(ports.scratch,
+                new CloudRemoteChunks(ports.targets::readableThrottled))) {
             timeToServe = Optional.of(Duration.ofMillis((System.nanoTime() - begun) / 1_000_000));
-            readObjects(new ObjectSample(store, remote, target, failure -> {
+            readObjects(new ObjectSample(store, target, failure -> {
                 if (objectFailures.size() < MAX_NAMED_FAILURES) {
                     objectFailures.add(failure);
                 }

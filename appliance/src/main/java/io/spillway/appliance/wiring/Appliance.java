@@ -25,6 +25,8 @@ import io.spillway.appliance.node.OutgoingConnections;
 import io.spillway.appliance.node.ReadOnlyView;
 import io.spillway.appliance.node.RestoreJobs;
 import io.spillway.appliance.node.StartException;
+import io.spillway.appliance.recovery.RecoveryPointLog;
+import io.spillway.appliance.recovery.RecoveryReport;
 import io.spillway.appliance.recovery.RecoveryTests;
 import io.spillway.appliance.survey.SurveyJobs;
 import io.spillway.appliance.transfer.TransferRequests;
@@ -238,6 +240,9 @@ public final class Appliance implements AutoCloseable {
         tests.start();
         context.getBean(ShutdownStack.class).add("recovery test schedule",
                 PeriodicTask.of("recovery test schedule", RecoveryTests.CHECK_INTERVAL, tests::startDue).startNow());
+        context.getBean(ShutdownStack.class).add("recovery points", PeriodicTask
+                .of("recovery points", RecoveryPointLog.SAMPLE_INTERVAL, context.getBean(RecoveryReport.class)::sample)
+                .start());
         context.getBean(ClusterNode.class).salvages().start(context.getBean(RemoteRemains.Finder.class));
         context.getBean(FunctionTriggers.class).start();
         context.getBean(ShutdownStack.class).add("offload schedules", PeriodicTask.of("offload schedules",

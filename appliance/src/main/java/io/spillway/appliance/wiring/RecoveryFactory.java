@@ -63,19 +63,21 @@ final class RecoveryFactory {
     }
 
     /** The store gets an empty volume of its own, so it cannot reach the appliance's chunks. */
-    private ClusterNode openRestoredStore(Path data, RemoteChunks remote) throws IOException {
+    private RecoveryTrial.RestoredStore openRestoredStore(Path data, RemoteChunks remote) throws IOException {
         try {
             Configuration scratch = new Configuration.Builder().dataDirectory(data.toString()).set("profile=small")
                     .build();
             var node = new NodeIdentity(identity.format(), identity.cluster(), new NodeId(UUID.randomUUID()),
                     clock.instant());
             NodeFolders.makeVolumes(node, scratch.node().volumes());
-            return ClusterNode.open(
+            ClusterNode store = ClusterNode.open(
                     ClusterFactory.settings(scratch, new VolumeOwner(node.cluster(), node.node(), Set.of()),
                             Optional.empty()),
                     new ClusterNode.Dependencies(ReadOnlyView.wrapAuthoriser(ClusterFactory.AUTHORISER), remote, clock,
                             System::nanoTime, new SecureRandom(),
                             ClusterFactory.encryption(configuration.encryption(), () -> keys, vault)));
+            return new RecoveryTrial.RestoredStore(store.directory().remoteObjects(), store.directory().candidates(),
+                    store.batchReads(), store.reader(remote), store::close);
         } catch (Configuration.ConfigurationException | ChunkException.VolumeRefused | StartException e) {
             throw new IOException("the restored metadata cannot be opened: " + e.getMessage(), e);
         }

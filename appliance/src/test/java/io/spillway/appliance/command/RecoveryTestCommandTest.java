@@ -46,7 +46,7 @@ class RecoveryTestCommandTest extends ServedScenario {
         apply("films", "protect: { target: cold, every: 1h, history: 30d }");
         run(0, "bucket protection films --wait");
         swift("PUT", "films/k", "new".repeat(5000));
-        swift("PUT", "films/small", "inline");
+        swift("PUT", "films/%3Cb%3E", "inline");
         restart();
         await(() -> run(0, "bucket protection films").contains("films, current"));
 
@@ -59,7 +59,7 @@ class RecoveryTestCommandTest extends ServedScenario {
         ahead = Duration.ofDays(7).plusHours(1);
         restart();
         await(() -> run(0, "status").contains("recovery test of target cold"));
-        assertThat(run(0, "status")).contains("has failed: films/", "cannot be read");
+        assertThat(run(0, "status")).contains("has failed: ", "cannot be read");
 
         flipBytes(pack);
         assertThat(test(0).failures()).isZero();
@@ -67,6 +67,10 @@ class RecoveryTestCommandTest extends ServedScenario {
 
         Files.delete(pack);
         assertThat(test(4).firstFailures()).isNotEmpty();
+        assertThat(run(0, "backup report --html " + folder.resolve("report.html"))).contains("films cold 2 h 1 min",
+                "Not protected: parts: no target protects it", "passed; 1 of 1 bucket", "failed; ");
+        assertThat(folder.resolve("report.html")).content().contains("FAILED", "films/&lt;b&gt;", "Time to serve")
+                .doesNotContain("<b>", "<script", "<link", "href=");
     }
 
     @Test

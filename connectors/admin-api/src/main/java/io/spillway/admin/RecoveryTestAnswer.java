@@ -37,6 +37,13 @@ public record RecoveryTestAnswer(String id, String target, Instant begun, WorkSt
                 + (beyondBudget <= 0 ? "" : "; %,d left for later tests".formatted(beyondBudget));
     }
 
+    public String result() {
+        if (assessment.holds()) {
+            return "passed";
+        }
+        return state == WorkState.DONE ? failures > 0 ? "failed" : "inconclusive" : state.label();
+    }
+
     public String timeToServe() {
         return millisToServe == null ? "-" : String.format(Locale.ROOT, "%.1f s", millisToServe / 1000.0);
     }

@@ -6,6 +6,7 @@ import java.util.Map;
 import io.spillway.admin.Call;
 import io.spillway.admin.LaterWritesAnswer;
 import io.spillway.admin.ProtectionAnswer;
+import io.spillway.admin.RecoveryReportAnswer;
 import io.spillway.admin.RecoveryTestAnswer;
 import io.spillway.admin.RollbackAnswer;
 
@@ -85,5 +86,10 @@ public final class ProtectionCalls {
 
     public static Call<RecoveryTestAnswer> recoveryTest(String id) {
         return Call.get(RecoveryTestAnswer.class, "/v1/recovery-tests/%s", id);
+    }
+
+    /** @param query maybe {@code since} */
+    public static Call<RecoveryReportAnswer> recoveryReport(Map<String, ?> query) {
+        return Call.get(RecoveryReportAnswer.class, "/v1/recovery-report").with(query);
     }
 }

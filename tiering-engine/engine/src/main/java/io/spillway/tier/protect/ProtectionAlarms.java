@@ -35,6 +35,11 @@ public final class ProtectionAlarms {
         return AlarmKind.PROTECTION_BEHIND.of(bucket);
     }
 
+    /** Returns the greatest age that a policy promises for a recovery point. An older one raises the alarm. */
+    public static Duration promisedAge(Duration every) {
+        return every.multipliedBy(2).plus(LAG_TOLERANCE);
+    }
+
     private AlarmSubject waveSubject() {
         return AlarmKind.CHANGE_WAVE.of(bucket.name());
     }
@@ -64,8 +69,7 @@ public final class ProtectionAlarms {
             ports.alarms().clear(AlarmKind.LATER_WRITES.of(bucket.name()));
         }
         Optional<String> lag = state.writing() && state.target().isPresent()
-                ? describeLag(state.target().get(), state.progress(), now.minus(every.multipliedBy(2))
-                        .minus(LAG_TOLERANCE), failure)
+                ? describeLag(state.target().get(), state.progress(), now.minus(promisedAge(every)), failure)
                 : Optional.empty();
         lag.ifPresentOrElse(why -> ports.alarms().raise(lagSubject(bucket.name()), why),
                 () -> ports.alarms().clear(lagSubject(bucket.name())));
