@@ -55,7 +55,8 @@ final class RecoveryReportCommand extends ConsoleCommand implements Callable<Int
             try {
                 Files.writeString(html.get(), RecoveryPages.renderFile(report));
             } catch (IOException e) {
-                throw new RefusedException(html.get() + " cannot be written (" + Posix.reason(e) + "); name another file");
+                throw new RefusedException(
+                        html.get() + " cannot be written (" + Posix.reason(e) + "); name another file");
             }
         }
         answer.print(AdminClient.write(report),
@@ -70,10 +71,12 @@ final class RecoveryReportCommand extends ConsoleCommand implements Callable<Int
                 bucket.reached(), bucket.observed(), bucket.lapses()));
         text.append(report.buckets().isEmpty() ? "No bucket is protected to a target.\n" : buckets).append("\n");
         report.unprotected().forEach(
-                gap -> text.append(Paragraph.of("Not protected: " + gap.bucket() + ": " + PrintableWriter.line(gap.reason()))));
+                gap -> text.append(
+                        Paragraph.of("Not protected: " + gap.bucket() + ": " + PrintableWriter.line(gap.reason()))));
         report.tests().stream().limit(TESTS_SHOWN).forEach(test -> text.append(Paragraph.of(
                 "Test of %s on %s: %s; %s; time to serve %s".formatted(test.target(),
-                        test.begun().truncatedTo(ChronoUnit.SECONDS), test.result(), test.coverage(), test.timeToServe()))));
+                        test.begun().truncatedTo(ChronoUnit.SECONDS), test.result(), test.coverage(),
+                        test.timeToServe()))));
         return text + Paragraph.of(report.tests().isEmpty()
                 ? "No recovery test ran in this period; to run one: spillway backup test --from TARGET"
                 : RecoveryTestAnswer.KEY_NOT_TRIED);

@@ -68,7 +68,8 @@ public record TierConfiguration(Duration releaseGrace, Duration garbageGrace, Du
                 settings.get(Keys.TIER_INTERVAL), settings.get(Keys.BACKUP_INTERVAL),
                 new AuditSettings(settings.get(Keys.AUDIT_EVERY), settings.get(Keys.AUDIT_REQUESTS),
                         settings.get(Keys.AUDIT_BYTES).bytes(), settings.get(Keys.ERASE_WITHIN)),
-                RecoveryTestConfiguration.from(settings), settings.get(Keys.PRICES_CONTRACT), settings.get(Keys.PRICES_DISKS));
+                RecoveryTestConfiguration.from(settings), settings.get(Keys.PRICES_CONTRACT),
+                settings.get(Keys.PRICES_DISKS));
     }
 
     /**

@@ -119,7 +119,8 @@ public final class RecoveryPointLog {
         if (!prunedIn.equals(Optional.of(now))) {
             for (String id : MONTHS.in(stateStore).ids()) {
                 // Only the month that has just expired goes, so that a clock that is far ahead deletes nothing.
-                if (id.endsWith("/" + now.minusMonths(MONTHS_KEPT + 1)) || id.endsWith("/" + now.minusMonths(MONTHS_KEPT + 2))) {
+                if (id.endsWith("/" + now.minusMonths(MONTHS_KEPT + 1))
+                        || id.endsWith("/" + now.minusMonths(MONTHS_KEPT + 2))) {
                     MONTHS.in(stateStore).delete(id);
                 }
             }

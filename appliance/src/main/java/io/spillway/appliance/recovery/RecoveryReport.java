@@ -68,9 +68,11 @@ public final class RecoveryReport {
             engine.protector().protectedBuckets().forEach(
                     bucket -> protection.promisedAge(bucket).ifPresent(age -> promises.put(bucket.name(), age)));
             log.record(latest.get().checked(), latest.get().rows().stream()
-                    .filter(row -> row.answer().evidence() != null || row.answer().state() == ProtectionAnswer.State.UNKNOWN)
+                    .filter(row -> row.answer().evidence() != null
+                            || row.answer().state() == ProtectionAnswer.State.UNKNOWN)
                     .flatMap(row -> Stream.ofNullable(promises.get(row.bucket())).map(
-                            age -> new RecoveryPointLog.Sample(row.bucket(), Optional.ofNullable(row.answer().recoveryPoint()), age)))
+                            age -> new RecoveryPointLog.Sample(row.bucket(),
+                                    Optional.ofNullable(row.answer().recoveryPoint()), age)))
                     .toList());
         }
     }
@@ -106,9 +108,11 @@ public final class RecoveryReport {
         }
         return new RecoveryReportAnswer(now, first, cluster.toString(), namespace.value(), buckets,
                 targets.stream().map(target -> new RecoveryReportAnswer.Target(NamespaceName.local(target),
-                        tests.nextTest(target).map(time -> time.truncatedTo(ChronoUnit.SECONDS)).orElse(null))).toList(),
+                        tests.nextTest(target).map(time -> time.truncatedTo(ChronoUnit.SECONDS)).orElse(null)))
+                        .toList(),
                 tests.list().stream().filter(test -> namespace.contains(test.target())
-                        && !RecoveryPointLog.dayOf(test.begun()).isBefore(first)).map(test -> test.toAnswer(now)).toList(),
+                        && !RecoveryPointLog.dayOf(test.begun()).isBefore(first)).map(test -> test.toAnswer(now))
+                        .toList(),
                 gaps);
     }
 
@@ -119,7 +123,8 @@ public final class RecoveryReport {
                 Math.max(ages.promised(), protection.promisedAge(bucket).map(Duration::toSeconds).orElse(0L)),
                 ages.worst(), ages.observed(), ages.late(), ages.missing(),
                 Optional.ofNullable(results.get(bucket.ref().value())).map(
-                        last -> new RecoveryReportAnswer.BucketTest(last.at(), last.versions(), last.read(), last.failures()))
+                        last -> new RecoveryReportAnswer.BucketTest(last.at(), last.versions(), last.read(),
+                                last.failures()))
                         .orElse(null));
     }
 
@@ -135,7 +140,8 @@ public final class RecoveryReport {
             case Result.Passed _ -> Stream.<String>empty();
             case Result.Failed(String reason) -> Stream.of(reason);
             case Result.Unknown(String reason) -> Stream.of(reason);
-            case Result.Accepted(String reason) -> Stream.of(reason + " (" + Plural.count(answer.held().versions(), "version") + ")");
+            case Result.Accepted(String reason) ->
+                Stream.of(reason + " (" + Plural.count(answer.held().versions(), "version") + ")");
         }).distinct().toList();
     }
 }

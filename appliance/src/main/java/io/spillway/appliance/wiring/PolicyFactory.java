@@ -99,7 +99,8 @@ final class PolicyFactory {
             OpenTargets targets) {
         return new RunConditions(engine, prices, statistics::stored, lines, targets,
                 configuration.tier().engine().upkeep(configuration.tier().backupInterval(),
-                        ClusterConfiguration.Storage.DEFAULT.inlineBytes(), configuration.tier().recoveryTests().every(),
+                        ClusterConfiguration.Storage.DEFAULT.inlineBytes(),
+                        configuration.tier().recoveryTests().every(),
                         configuration.tier().recoveryTests().bytes()));
     }
 

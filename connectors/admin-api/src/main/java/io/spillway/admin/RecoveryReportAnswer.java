@@ -74,7 +74,9 @@ public record RecoveryReportAnswer(Instant made, LocalDate since, String cluster
                         ? "%d d %d h".formatted(minutes / 1440, minutes / 60 % 24)
                         : "%d h %d min".formatted(minutes / 60, minutes % 60);
             }
-            return minutes == 0 ? seconds + " s" : minutes + " min" + (seconds % 60 == 0 ? "" : " " + seconds % 60 + " s");
+            return minutes == 0
+                    ? seconds + " s"
+                    : minutes + " min" + (seconds % 60 == 0 ? "" : " " + seconds % 60 + " s");
         }
     }
 

@@ -31,7 +31,8 @@ import io.spillway.dashboard.Visit;
 public class RecoveryPages {
     /** Renders the report as one page that loads nothing. */
     public static String renderFile(RecoveryReportAnswer report) {
-        return Objects.requireNonNull(Visit.renderHtml(out -> JterecoveryFileGenerated.render(out, null, report)).body());
+        return Objects
+                .requireNonNull(Visit.renderHtml(out -> JterecoveryFileGenerated.render(out, null, report)).body());
     }
 
     @Get
@@ -43,7 +44,8 @@ public class RecoveryPages {
 
     @Get("/report.html")
     HttpResponse<String> file(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        return HttpResponse.ok(renderFile(PageAccess.currentVisit(request).call(ProtectionCalls.recoveryReport(Map.of()))))
+        return HttpResponse
+                .ok(renderFile(PageAccess.currentVisit(request).call(ProtectionCalls.recoveryReport(Map.of()))))
                 .header("Content-Disposition", "attachment; filename=recovery-report.html");
     }
 

@@ -45,7 +45,8 @@ public record EngineSettings(int parallelMoves, long rateUnderClientLoad, boolea
     }
 
     /** Returns the settings that a cost forecast needs. */
-    public Conditions.Upkeep upkeep(Duration backupEvery, long inlineBytes, Optional<Duration> testEvery, long testBytes) {
+    public Conditions.Upkeep upkeep(Duration backupEvery, long inlineBytes, Optional<Duration> testEvery,
+            long testBytes) {
         return new Conditions.Upkeep(move.releaseGrace(), Expiry.UNDELETE_PERIOD, collect.grace(),
                 move.packs().compactionDelay(),
                 backupEvery, TargetWatch.CHECK_INTERVAL,
