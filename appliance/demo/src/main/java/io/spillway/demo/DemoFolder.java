@@ -103,6 +103,10 @@ record DemoFolder(Path path) {
         return path.resolve("survey.html");
     }
 
+    Path recoveryReport() {
+        return path.resolve("recovery-report.html");
+    }
+
     Path rehearsal() {
         return path.resolve("rehearsal");
     }
@@ -127,7 +131,8 @@ record DemoFolder(Path path) {
     private List<Path> generatedPaths() {
         List<Path> made = new ArrayList<>(List.of(appliance(), cloud(), sample(), exported(), policy(), recoveryKey(),
                 log(), cloudLog("localstack"), cloudLog("b2_simulator"), cloudLog("azurite"),
-                surveyPage(), rehearsal(), cloudCredentials(), siteFolder(FIRST_SITE), siteLog(FIRST_SITE),
+                surveyPage(), recoveryReport(), rehearsal(), cloudCredentials(), siteFolder(FIRST_SITE),
+                siteLog(FIRST_SITE),
                 siteFolder(SECOND_SITE),
                 siteLog(SECOND_SITE)));
         for (int number = 1; number <= MAX_NODES; number++) {

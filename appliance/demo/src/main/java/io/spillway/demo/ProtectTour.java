@@ -1,5 +1,8 @@
 package io.spillway.demo;
 
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -38,12 +41,19 @@ record ProtectTour(Terminal terminal, SingleNode node, SourceFiles source) imple
         List<StoredObject> files = narration.runStep("Upload files to a bucket, and protect it", this::protect);
         Instant intact = narration.runStep("Scramble and delete the files, as ransomware would",
                 () -> simulateRansomware(appliance().s3(), files));
+        narration.runStep("Get the files as they were, beside the damaged bucket", () -> export(files, intact));
         narration.runStep("Roll the bucket back", () -> {
             terminal.printAndRun("bucket", "rollback", BUCKET, "--to", intact, "--yes", "--wait");
             verifyObjects(appliance().s3(), files);
             if (appliance().s3().list(BUCKET).size() != files.size()) {
                 throw new DemoException("the rollback has left objects that the bucket did not have");
             }
+        });
+        narration.runStep("Test the recovery, as the node does every week, and write the report", () -> {
+            node.awaitProtection(BUCKET, "a recovery point after " + intact,
+                    bucket -> bucket.recoveryPoint() != null && bucket.recoveryPoint().isAfter(intact));
+            terminal.printAndRun("backup", "test", "--from", DemoPolicy.TARGET);
+            terminal.printAndRun("backup", "report", "--html", terminal.folder().recoveryReport());
         });
         var load = new JournalLoad(BUCKET);
         Instant point = narration.runStep("Destroy the node while a client writes", () -> destroy(load));
@@ -82,6 +92,19 @@ record ProtectTour(Terminal terminal, SingleNode node, SourceFiles source) imple
                 .printParagraph("A client deleted a third of the files, overwrote the rest, and left a ransom note.");
         terminal.printAndRun("bucket", "history", "activity", BUCKET);
         return intact;
+    }
+
+    private void export(List<StoredObject> files, Instant intact) throws Exception {
+        Path folder = terminal.folder().exported();
+        terminal.printAndRun("bucket", "export", BUCKET, folder, "--as-of", intact, "--wait");
+        for (StoredObject file : files) {
+            try (InputStream bytes = Files.newInputStream(folder.resolve(file.name().key()))) {
+                if (!Fingerprint.of(bytes, file.size()).equals(file.fingerprint())) {
+                    throw new DemoException("the export of " + file.name() + " differs from the upload");
+                }
+            }
+        }
+        terminal.narration().printLine(Plural.count(files.size(), "file") + " exported as they were");
     }
 
     private void verifyObjects(S3Connection s3, List<StoredObject> files) throws DemoException, InterruptedException {

@@ -34,7 +34,7 @@ import jakarta.inject.Singleton;
 /** Assembles the recovery tests. */
 @Factory
 final class RecoveryFactory {
-    private static final String SCRATCH_FOLDER = "recovery-test";
+    private static final String SCRATCH_FOLDER = "scratch/recovery-test";
 
     private final Configuration configuration;
     private final NodeIdentity identity;

@@ -52,7 +52,7 @@ class RecoveryTestCommandTest extends ServedScenario {
 
         assertThat(run(0, "backup test --from cold")).contains("1 of 1 bucket restored", "3 of 3 versions read",
                 "Ready to serve after", "recovery key was not tried");
-        assertThat(folder.resolve("data/recovery-test")).doesNotExist();
+        assertThat(folder.resolve("data/scratch/recovery-test")).doesNotExist();
 
         Path pack = files("cold", ".pack.object").getLast();
         flipBytes(pack);

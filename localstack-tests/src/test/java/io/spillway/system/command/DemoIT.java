@@ -110,8 +110,10 @@ class DemoIT {
     void scrambledFilesAreRolledBackAndADestroyedNodeKeepsItsRecoveryPoint() throws Exception {
         try (Demo demo = Demo.start(folder, "--protect", "--exit")) {
             assertThat(demo.end(TOUR)).as(demo.output()).isZero();
-            assertThat(demo.output()).containsSubsequence("6  deleted or renamed since", "10  overwritten since",
-                    "16 files read back: 0 lost, 0 changed", "kill -9", "16 files read back: 0 lost, 0 changed")
+            assertThat(demo.output())
+                    .containsSubsequence("16 files exported as they were", "6  deleted or renamed since",
+                            "10  overwritten since", "16 files read back: 0 lost, 0 changed", "1 of 1 bucket restored",
+                            "PROMISED", "kill -9", "16 files read back: 0 lost, 0 changed")
                     .containsPattern("[1-9][\\d,]+ writes were acknowledged before it: 0 lost");
         }
     }

@@ -147,7 +147,7 @@ public final class TieringEngine implements AutoCloseable {
     private final Semaphore wakeSignal = new Semaphore(0);
     private final AtomicReference<Optional<Epoch>> epoch = new AtomicReference<>(Optional.empty());
     private volatile boolean closed;
-    private List<PeriodicTask> tasks = List.of();
+    private volatile List<PeriodicTask> tasks = List.of();
 
     public TieringEngine(TieringPorts ports, EngineSettings settings, TieringTools tools) {
         this.ports = ports;
@@ -573,7 +573,10 @@ public final class TieringEngine implements AutoCloseable {
 
     /** Lists the backups and wrapped keys of these targets now, and replaces what is missing. */
     public void checkBackups(Collection<String> targets, Duration timeout) throws InterruptedException {
-        backupCheck.checkNow(targets, timeout);
+        // The engine waits for an unfinished restore, and must write no backup before that.
+        if (!tasks.isEmpty()) {
+            backupCheck.checkNow(targets, timeout);
+        }
     }
 
     private void startBackupChecks() {
