@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.verdict.Result;
 import io.spillway.cluster.api.verdict.SiteClaims;
 import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.replication.protocol.Message;
@@ -21,6 +22,27 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 /** No drill, verification or promotion overlooks what the secondary lacks. */
 @Tag("slow")
 class SiteAssessorTest extends TwoSites {
+    @Test
+    void drillsReadABucketInTurnAndRepeatATurnThatFails() throws Exception {
+        a.create(BUCKET);
+        a.putAll(BUCKET, 500, number -> "k" + number, number -> bytes(10, number));
+        a.put(BUCKET, "last", bytes(100_000, 2));
+        a.pairWith(b, "*");
+        SiteOnDisk.awaitEqual(a, b, BUCKET);
+        Path chunk = chunkOf(b);
+        byte[] damaged = Files.readAllBytes(chunk);
+        damaged[50_000] ^= 1;
+        Files.write(chunk, damaged);
+
+        var first = a.pair().drill(List.of());
+        assertThat(first.assessment().result(SiteClaims.OBJECTS_READ))
+                .isEqualTo(new Result.Passed(first.report().at(), 500, 501));
+        for (SiteOnDisk site : List.of(b, a)) {
+            assertThat(site.pair().drill(List.of()).report().buckets().getFirst().problems().toString())
+                    .contains("last cannot be read");
+        }
+    }
+
     @Test
     void aDrillNeedsAReplicatedBucketAndADecisionOnEveryOther() throws Exception {
         a.create(BUCKET);

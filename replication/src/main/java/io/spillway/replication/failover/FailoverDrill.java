@@ -1,7 +1,6 @@
 package io.spillway.replication.failover;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,17 +14,9 @@ import java.util.stream.Stream;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.spillway.cluster.api.encryption.Envelope;
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.object.ObjectContent;
-import io.spillway.cluster.api.object.ObjectContent.ByteRange;
-import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.object.RequestContext;
-import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
-import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.Section.Standing;
 import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
 import io.spillway.cluster.directory.engine.port.SiteDirectory;
@@ -38,12 +29,12 @@ import io.spillway.replication.stream.ChangeSender;
 
 /**
  * Verifies that the secondary could become primary, without interrupting replication. It writes to copies of the bucket
- * files, and checks a random sample of objects against the primary's checksums.
+ * files, and checks objects in turn against the primary's checksums.
  */
 public final class FailoverDrill {
 
-    private static final int SAMPLES_PER_BUCKET = 10;
-    private static final long MAX_BYTES_PER_OBJECT = 64L << 20;
+    /** The buckets share this time for their reads, which may come from a distant target. */
+    private static final Duration READING_TIME = Duration.ofMinutes(2);
 
     private final SiteContext siteContext;
     private final SiteDirectory directory;
@@ -87,8 +78,13 @@ public final class FailoverDrill {
     public DrillReport run(Instant recoveryPoint) {
         Instant begun = siteContext.clock().instant();
         List<ContainerEntry> containers = containers();
-        List<BucketDrill> buckets = containers.stream().map(this::drillBucket)
+        List<BucketDrill> buckets = containers.stream().map(bucket -> drillBucket(bucket, READING_TIME.dividedBy(containers.size())))
                 .sorted(Comparator.comparing(BucketDrill::name)).toList();
+        try {
+            DrillTurn.retainCursorsOf(siteContext, containers);
+        } catch (ObjectStoreException _) {
+            // The next drill removes them.
+        }
         List<String> problems = Stream
                 .concat(settings.drill().stream(), new WithheldShreds(siteContext).problem().stream()).toList();
         return new DrillReport(begun, recoveryPoint, Duration.between(begun, siteContext.clock().instant()),
@@ -100,7 +96,7 @@ public final class FailoverDrill {
                         .map(bucket -> bucket.name().value()).toList()));
     }
 
-    private BucketDrill drillBucket(ContainerEntry container) {
+    private BucketDrill drillBucket(ContainerEntry container, Duration readingTime) {
         DirectoryStream stream = directory.stream();
         List<String> problems = new ArrayList<>();
         boolean takesWrites = false;
@@ -124,12 +120,11 @@ public final class FailoverDrill {
             if (takesWrites) {
                 stream.rehearseFailover(container.ref());
             }
-            objects = directory.usage(container.ref()).objects();
-            for (ObjectVersion version : stream.sampleVersions(container.ref(), SAMPLES_PER_BUCKET,
-                    siteContext.random())) {
-                bytes += verifyVersion(container.name(), version, problems);
-                read++;
-            }
+            var turn = new DrillTurn(siteContext, container, siteContext.clock().instant().plus(readingTime)).read();
+            problems.addAll(turn.problems());
+            read = turn.read();
+            bytes = turn.bytes();
+            objects = Math.max(directory.usage(container.ref()).objects(), turn.splitsObject() ? read + 1 : 0);
             if (problems.isEmpty()) {
                 siteContext.targets().findUnreadable(
                         new Candidates.ContainerEntry(container.ref(), container.account(), container.name()))
@@ -139,33 +134,5 @@ public final class FailoverDrill {
             problems.add(String.valueOf(e.getMessage()));
         }
         return new BucketDrill(container.name().value(), takesWrites, read, bytes, problems, Optional.of(objects));
-    }
-
-    /** Reads a version, verifying each block's checksum, and returns the bytes read. */
-    private long verifyVersion(ContainerName container, ObjectVersion version, List<String> problems) {
-        if (Envelope.of(version.head().attributes()).flatMap(Envelope::builtInKeyId)
-                .filter(siteContext.targets().destroyedKeys()::contains).isPresent()) {
-            return 0;
-        }
-        RequestContext context = new RequestContext(new Principal.SystemPrincipal("drill"), "drill", Instant.MAX);
-        long length = Math.min(version.head().storedSize(), MAX_BYTES_PER_OBJECT);
-        try (ObjectContent content = siteContext.reader().get(context,
-                new ObjectRef(container, version.key(), Optional.of(version.version())))) {
-            siteContext.requireKey(context, content.stat());
-            if (length > 0) {
-                content.select(new ByteRange(0, length));
-                ByteBuffer buffer = ByteBuffer.allocate(ObjectContent.PREFERRED_BUFFER);
-                while (content.read(buffer.clear()) >= 0) {
-                    // A checksum mismatch throws.
-                }
-            }
-            return length;
-        } catch (ObjectStoreException.NoSuchVersion | ObjectStoreException.Shredded _) {
-            // It was deleted meanwhile, or destroyed on purpose.
-            return 0;
-        } catch (ObjectStoreException | IOException e) {
-            problems.add(version.key() + " cannot be read: " + e.getMessage());
-            return 0;
-        }
     }
 }

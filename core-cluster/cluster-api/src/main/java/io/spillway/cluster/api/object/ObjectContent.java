@@ -46,6 +46,18 @@ public interface ObjectContent extends AutoCloseable {
         return Optional.empty();
     }
 
+    /**
+     * Reads the selected range, or the whole object, only to have it verified.
+     *
+     * @param progress runs after each buffer, and may throw to stop
+     */
+    default void verify(Runnable progress) throws IOException, ObjectStoreException {
+        ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(stat().size(), 1, PREFERRED_BUFFER));
+        while (read(buffer.clear()) >= 0) {
+            progress.run();
+        }
+    }
+
     @Override
     void close();
 

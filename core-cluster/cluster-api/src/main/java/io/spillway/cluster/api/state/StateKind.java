@@ -97,7 +97,7 @@ public enum StateKind {
             tables(APPLIANCE, "site"), Secrecy.SEALED, Restore.RESTORED, Site.LOCAL),
     NAMESPACE_PAIRINGS("site pairings of other namespaces",
             settings(NAMESPACE, LEADER, "namespace-site/"), Secrecy.SEALED, Restore.RESTORED, Site.LOCAL),
-    SITE_SYNC("record of replicated settings, and the consent to share credentials",
+    SITE_SYNC("record of replicated settings, progress of drills, and the consent to share credentials",
             settings(NAMESPACE, LEADER, "site-sync/"), Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
     SITE_HISTORY("site reports and lag history",
             settings(NAME, LEADER, "site/", "site.sure"), Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),

@@ -3,7 +3,9 @@ package io.spillway.cluster.directory.engine.port;
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.change.ChangeLog;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.ContainerRows;
 import io.spillway.cluster.directory.VersionRows;
 import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
 
@@ -16,6 +18,9 @@ public interface SiteDirectory extends RegistryDirectory, VersionRows {
 
     /** Counts the changes of buckets, accounts, access keys, targets, policies and webhooks. */
     long registryPosition();
+
+    /** Returns a page of current versions in key order. */
+    ContainerRows.VersionPage list(ContainerRef container, ObjectReader.ListRequest request) throws ObjectStoreException;
 
     /** Returns a container's exact usage. */
     Usage usage(ContainerRef container) throws ObjectStoreException;
