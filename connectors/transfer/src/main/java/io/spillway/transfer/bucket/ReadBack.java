@@ -1,7 +1,6 @@
 package io.spillway.transfer.bucket;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -124,9 +123,6 @@ public final class ReadBack {
 
     private void drain(ObjectContent content, ByteRange range) throws ObjectStoreException, IOException {
         content.select(range);
-        ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(range.length(), 1, ObjectContent.PREFERRED_BUFFER));
-        while (content.read(buffer.clear()) >= 0) {
-            throttle.throwIfStopped();
-        }
+        content.verify(throttle::throwIfStopped);
     }
 }

@@ -7,8 +7,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-import io.spillway.cloud.api.Checksum;
-import io.spillway.cloud.api.ChecksumCalculation;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudReader.CloudContent;
 import io.spillway.cloud.api.CloudReader.ReadRange;
@@ -198,17 +196,7 @@ final class AuditVerifier {
         budget.chargeRequest();
         budget.chargeRequest();
         budget.chargeBytes(object.length());
-        Checksum stored = target.store().recorded(ref).evidence().orElseThrow();
-        try {
-            Checksum read = ChecksumCalculation.like(stored, target.storedSource(object));
-            if (!read.equals(stored)) {
-                throw new CloudException.Corrupt("the bytes of " + object.key() + " do not match their digest");
-            }
-            return Grade.WHOLE;
-        } catch (IOException e) {
-            throw e.getCause() instanceof CloudException cause
-                    ? cause
-                    : new CloudException.Corrupt(object.key() + " cannot be read: " + e.getMessage(), e);
-        }
+        RemoteVerifier.verifyAllBytes(target.store().recorded(ref), target.storedSource(object));
+        return Grade.WHOLE;
     }
 }

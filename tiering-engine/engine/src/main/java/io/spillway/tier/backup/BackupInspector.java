@@ -1,11 +1,8 @@
 package io.spillway.tier.backup;
 
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-import io.spillway.cloud.api.Checksum;
-import io.spillway.cloud.api.ChecksumCalculation;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudRef;
@@ -16,6 +13,7 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.tier.proof.RemoteVerifier;
 import io.spillway.tier.targets.Target;
 
 /** Tells whether a target has the files that a restore of a backup reads. A deep inspection also compares their checksums. */
@@ -80,7 +78,7 @@ record BackupInspector(BackupMaker maker, ClusterId cluster) {
             throws CloudException {
         try {
             for (StoredBackups.Entry file : deep ? chain : List.<StoredBackups.Entry>of()) {
-                if (!hasItsChecksum(target, file)) {
+                if (!isUnchanged(target, file)) {
                     return false;
                 }
             }
@@ -94,21 +92,13 @@ record BackupInspector(BackupMaker maker, ClusterId cluster) {
     /**
      * A folder reads the file for a stat. A cloud only repeats the checksum of the upload, so the file is downloaded.
      */
-    private static boolean hasItsChecksum(Target target, StoredBackups.Entry file) throws CloudException {
+    private static boolean isUnchanged(Target target, StoredBackups.Entry file) throws CloudException {
         CloudRef ref = file.ref().ref();
         StoredObject recorded = target.store().recorded(ref);
         if (target.store().identity().isFolder() || recorded.evidence().isEmpty()) {
             return target.store().stat(ref).provesSameAs(recorded);
         }
-        Checksum expected = recorded.evidence().get();
-        try {
-            return ChecksumCalculation.like(expected, new StoredSource(target.store(), ref, file.length(), ""))
-                    .equals(expected);
-        } catch (IOException e) {
-            if (e.getCause() instanceof CloudException cause) {
-                throw cause;
-            }
-            return false;
-        }
+        RemoteVerifier.verifyAllBytes(recorded, new StoredSource(target.store(), ref, file.length(), ""));
+        return true;
     }
 }

@@ -1,7 +1,6 @@
 package io.spillway.tier.evidence;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -203,10 +202,7 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
         private boolean canReadFully(ContainerEntry bucket, Generation version) {
             try (ObjectContent content = known.reader.get(CONTEXT,
                     ObjectRef.current(bucket.name(), version.key()).atVersion(version.version()))) {
-                ByteBuffer buffer = ByteBuffer.allocate(ObjectContent.PREFERRED_BUFFER);
-                while (content.read(buffer.clear()) >= 0) {
-                    // The store verifies each block.
-                }
+                content.verify(() -> {});
                 return true;
             } catch (ObjectStoreException | IOException _) {
                 return false;

@@ -17,7 +17,7 @@ import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.tier.targets.Target;
 
-/** Verifies remote objects by the length and checksum that their target reports. */
+/** Verifies remote objects by the length and checksum that their target reports, or by reading them. */
 public final class RemoteVerifier {
     private RemoteVerifier() {}
 
@@ -74,6 +74,25 @@ public final class RemoteVerifier {
     public static Evidence reverify(Target target, RemoteObject remote, Evidence first, Instant now)
             throws CloudException {
         return reverify(target, target.store()::stat, remote, first, now);
+    }
+
+    /**
+     * Reads every stored byte of an object, and compares them with the checksum that the target recorded at the upload.
+     *
+     * @param bytes authenticates encrypted bytes on the way, if it has their key
+     * @throws CloudException.Corrupt if they differ, or the target has no checksum
+     */
+    public static void verifyAllBytes(StoredObject recorded, CloudSource bytes) throws CloudException {
+        Checksum expected = evidenceOf(recorded);
+        try {
+            if (!ChecksumCalculation.like(expected, bytes).equals(expected)) {
+                throw new CloudException.Corrupt("the bytes of " + recorded.key() + " do not match their digest");
+            }
+        } catch (IOException e) {
+            throw e.getCause() instanceof CloudException cause
+                    ? cause
+                    : new CloudException.Corrupt(recorded.key() + " cannot be read: " + e.getMessage(), e);
+        }
     }
 
     /** Applies {@link LastByte} to each copy of an object. */

@@ -3,6 +3,8 @@ package io.spillway.tiering.targets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -12,8 +14,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-import io.spillway.cloud.api.Checksum;
-import io.spillway.cloud.api.ChecksumCalculation;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudRef;
 import io.spillway.cloud.api.CloudRef.ExactRef;
@@ -23,6 +23,7 @@ import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.tier.evidence.PackEvidence;
+import io.spillway.tier.proof.RemoteVerifier;
 import io.spillway.tier.targets.Target;
 
 /**
@@ -39,8 +40,8 @@ public final class PackCheck {
     private final Map<String, String> failedTargets = new HashMap<>();
     private final Map<String, String> unchecked = new TreeMap<>();
     private final Map<ContainerRef, String> unread = new HashMap<>();
-    /** Every so many packs one is read; 0 if none is. */
-    private long stride;
+    /** Empty if no pack is read. */
+    private Optional<DailyTurn> turn = Optional.empty();
     private long packs;
     private long read;
     private long archived;
@@ -73,8 +74,8 @@ public final class PackCheck {
         this.scratch = scratch;
     }
 
-    /** Makes the check read all packs of these buckets, or an evenly spread sample if they are large. */
-    public void readSampleOf(RemoteObjects objects, List<ContainerRef> buckets) {
+    /** Makes the check read all packs of these buckets, or today's share if they are large. */
+    public void readSampleOf(RemoteObjects objects, List<ContainerRef> buckets, Instant now) {
         long bytes = 0;
         for (ContainerRef bucket : buckets) {
             try {
@@ -84,33 +85,27 @@ public final class PackCheck {
                 // The check of that bucket reports it.
             }
         }
-        stride = Math.max(1, Math.ceilDiv(bytes, SAMPLE_BYTES));
+        turn = Optional.of(DailyTurn.of(bytes, SAMPLE_BYTES, now));
     }
 
     /** Returns the targets, or pairs, in which a pack that the bucket needs is missing or damaged. */
     public Set<String> targetsWithBadPacks(RemoteObjects objects, ContainerRef bucket, String name) {
         Set<String> bad = new TreeSet<>();
         Set<String> elsewhere = new HashSet<>();
-        Map<String, Long> seen = new HashMap<>();
+        Map<String, List<RemoteObjects.Held>> groups = new HashMap<>();
         try {
             List<RemoteObjects.Held> page = objects.page(bucket, 0, RemoteObjects.PAGE_SIZE);
             for (; !page.isEmpty(); page = objects.page(bucket, page.getLast().id(), RemoteObjects.PAGE_SIZE)) {
                 for (RemoteObjects.Held held : page.stream().filter(each -> each.versions() > 0).toList()) {
-                    String target = held.object().target();
-                    long index = seen.merge(target, 1L, Long::sum) - 1;
-                    State state = held.proof().doubt().isPresent()
-                            ? State.BAD
-                            : check(held.object(), stride > 0 && index % stride == 0);
-                    if (state == State.BAD) {
-                        bad.add(target);
-                    } else if (state == State.UNKNOWN) {
-                        elsewhere.add(target);
+                    var group = groups.computeIfAbsent(held.object().target(), _ -> new ArrayList<>());
+                    group.add(held);
+                    if (group.size() == turn.map(DailyTurn::groupSize).orElse(1)) {
+                        checkGroup(group, bad, elsewhere);
+                        group.clear();
                     }
-                    packs += state == State.SHREDDED || state == State.UNKNOWN ? 0 : 1;
-                    read += state == State.READ ? 1 : 0;
-                    archived += state == State.ARCHIVED ? 1 : 0;
                 }
             }
+            groups.values().forEach(group -> checkGroup(group, bad, elsewhere));
         } catch (ObjectStoreException e) {
             unchecked.put("bucket " + name, String.valueOf(e.getMessage()));
         }
@@ -120,6 +115,23 @@ public final class PackCheck {
                     .forEach(member -> unchecked.put("target " + member, failedTargets.get(member)));
         }
         return bad;
+    }
+
+    private void checkGroup(List<RemoteObjects.Held> group, Set<String> bad, Set<String> elsewhere) {
+        for (int i = 0; i < group.size(); i++) {
+            RemoteObjects.Held held = group.get(i);
+            State state = held.proof().doubt().isPresent()
+                    ? State.BAD
+                    : check(held.object(), turn.isPresent() && turn.get().positionAmong(group.size()) == i);
+            if (state == State.BAD) {
+                bad.add(held.object().target());
+            } else if (state == State.UNKNOWN) {
+                elsewhere.add(held.object().target());
+            }
+            packs += state == State.SHREDDED || state == State.UNKNOWN ? 0 : 1;
+            read += state == State.READ ? 1 : 0;
+            archived += state == State.ARCHIVED ? 1 : 0;
+        }
     }
 
     public Coverage coverage() {
@@ -167,28 +179,15 @@ public final class PackCheck {
     private State read(Target target, CloudRef ref, RemoteObject pack) throws CloudException {
         long begun = System.nanoTime();
         try {
-            return hasItsChecksum(target, ref, pack) ? State.READ : State.BAD;
+            RemoteVerifier.verifyAllBytes(target.store().recorded(ref),
+                    target.reader().storedSource(ref, pack.length(), pack.crc32c()));
+            return State.READ;
         } catch (CloudException.Archived _) {
             return State.ARCHIVED;
         } catch (CloudException.NotFound | CloudException.PreconditionFailed | CloudException.Corrupt _) {
             return State.BAD;
         } finally {
             readingTime = readingTime.plusNanos(System.nanoTime() - begun);
-        }
-    }
-
-    /** Reads every byte. Those of an encrypted pack are authenticated on the way. */
-    private static boolean hasItsChecksum(Target target, CloudRef ref, RemoteObject pack) throws CloudException {
-        Optional<Checksum> stored = target.store().recorded(ref).evidence();
-        try {
-            return stored.isPresent() && ChecksumCalculation
-                    .like(stored.get(), target.reader().storedSource(ref, pack.length(), pack.crc32c()))
-                    .equals(stored.get());
-        } catch (IOException e) {
-            if (e.getCause() instanceof CloudException cause) {
-                throw cause;
-            }
-            return false;
         }
     }
 
