@@ -339,7 +339,8 @@ public final class NodeRestore {
             PackCheck packs = targets.packCheck(report.reach(), data);
             if (purpose instanceof Purpose.Rehearsal) {
                 packs.readSampleOf(engine.remoteObjects(),
-                        report.rebuilt().containers().stream().map(RebuildResult.Container::ref).toList(), clock.instant());
+                        report.rebuilt().containers().stream().map(RebuildResult.Container::ref).toList(),
+                        clock.instant());
             }
             TargetFindings findings = TargetFindings.check(engine.stateStore(), engine.remoteObjects(), records, packs,
                     report, engine.site(NamespaceName.of(name)).isPresent());

@@ -70,7 +70,8 @@ public record Finding(Kind kind, String name, String detail) {
                 "notes that could not be read, so their files may still be missing: repair each note, or delete it"
                         + " once you have checked that its files are back"),
         /** From format level 27. */
-        GONE(true, "versions of that moment that no longer exist: not copied");
+        GONE(true, "versions of that moment that no longer exist: not copied"),
+        MAYBE_DELETED(false, "exported, but a delete marker that is gone may have hidden them at that moment");
 
         private final boolean problem;
         private final String outcome;

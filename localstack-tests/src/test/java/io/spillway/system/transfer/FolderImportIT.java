@@ -369,6 +369,40 @@ class FolderImportIT {
     }
 
     @Test
+    void aTopFolderAclThatIsTooLargeIsALoss() throws Exception {
+        oldFile(share, "a", 1);
+        AttributeTree.python(share,
+                """
+                        entries = [(1, 7, -1), *((2, 7, user) for user in range(5000, 5250)), (4, 0, -1), (16, 7, -1), (32, 0, -1)]
+                        os.setxattr(".", "system.posix_acl_access",
+                                    struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *entry) for entry in entries))""");
+
+        assertThat(operator.findings(operator.exits(4, "import", share, "crowded", "--wait"))).containsExactly("acl .");
+        operator.ask("import", share, "crowded", "--wait", "--accept", "acl");
+    }
+
+    @Test
+    void anExportByVersionsNamesTheKeysThatARemovedDeleteMarkerMayHaveHidden() throws Exception {
+        s3.createBucket(request -> request.bucket("marked"));
+        s3.putBucketVersioning(
+                request -> request.bucket("marked").versioningConfiguration(state -> state.status("Enabled")));
+        for (String key : List.of("hidden", "kept")) {
+            s3.putObject(request -> request.bucket("marked").key(key), RequestBody.fromString(key));
+        }
+        String marker = s3.deleteObject(request -> request.bucket("marked").key("hidden")).versionId();
+        Instant moment = Instant.now();
+        operator.ask("export", "marked", out, "--as-of", moment, "--wait");
+        assertThat(out.resolve("hidden")).doesNotExist();
+
+        s3.deleteObject(request -> request.bucket("marked").key("hidden").versionId(marker));
+
+        assertThat(operator.findings(operator.exits(4, "export", "marked", out, "--as-of", moment, "--wait")))
+                .containsExactly("maybe-deleted hidden");
+        operator.ask("export", "marked", out, "--as-of", moment, "--wait", "--accept", "maybe-deleted");
+        operator.ask("export", "marked", out, "--as-of", Instant.now(), "--wait");
+    }
+
+    @Test
     void aMistypedPrefixOrPatternIsNamed() throws Exception {
         assertThat(operator.refusal("import", share, "typos", "--wait")).contains("Is the share mounted?");
         oldFile(share, "cache/a", 1);

@@ -78,7 +78,8 @@ public final class FailoverDrill {
     public DrillReport run(Instant recoveryPoint) {
         Instant begun = siteContext.clock().instant();
         List<ContainerEntry> containers = containers();
-        List<BucketDrill> buckets = containers.stream().map(bucket -> drillBucket(bucket, READING_TIME.dividedBy(containers.size())))
+        List<BucketDrill> buckets = containers.stream()
+                .map(bucket -> drillBucket(bucket, READING_TIME.dividedBy(containers.size())))
                 .sorted(Comparator.comparing(BucketDrill::name)).toList();
         try {
             DrillTurn.retainCursorsOf(siteContext, containers);

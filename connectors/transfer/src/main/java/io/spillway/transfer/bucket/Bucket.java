@@ -193,7 +193,7 @@ public final class Bucket {
             return past.get().list(prefix, after, limit);
         }
         Listing page = store.list(CONTEXT, name, new ListRequest(prefix, "", after, limit));
-        return new BucketAsOf.Page(page.objects(), List.of(), page.next());
+        return new BucketAsOf.Page(page.objects(), List.of(), List.of(), page.next());
     }
 
     /** Counts the current objects under the prefix that the source lacks. */

@@ -50,6 +50,8 @@ import io.spillway.transfer.folder.TopFolder;
  */
 public final class FolderExport implements Transfer {
     private static final int BATCH_FILES = 256;
+    /** The findings at the end of a job are stored in one step. Further ones are only counted. */
+    private static final int MAX_NAMED_KEYS = 100;
 
     final TransferRequest request;
     private final String selectedPath;
@@ -110,7 +112,7 @@ public final class FolderExport implements Transfer {
         BucketAsOf.Coverage coverage = past.requireCovered();
         Notice source = new Notice("The objects are those of " + past.moment() + (coverage.logged()
                 ? ", from the bucket's history."
-                : ", from the bucket's versions, which do not show delete markers that were removed since."), false);
+                : ", from the bucket's versions."), false);
         return coverage.ambiguous()
                 ? List.of(source, new Notice("The clock was wrong around this moment, so the times of the changes near"
                         + " it are estimates. The export has a state that existed, but maybe at another time.", true))
@@ -237,6 +239,9 @@ public final class FolderExport implements Transfer {
 
     @Override
     public void finishComparison(Tally compared) throws TransferException, ObjectStoreException {
+        if (bucket.past().isPresent() && !bucket.past().get().requireCovered().logged()) {
+            reportMaybeDeleted(compared);
+        }
         if (putBack.isEmpty()) {
             return;
         }
@@ -246,6 +251,26 @@ public final class FolderExport implements Transfer {
                     .compare(request.putBackPath().orElseThrow(), allowed.ownFolders(), throttle);
         } catch (IOException e) {
             compared.report(Kind.NOTE_UNREAD, ShareNames.NOTE, Posix.reason(e));
+        }
+    }
+
+    private void reportMaybeDeleted(Tally compared) throws ObjectStoreException {
+        Excludes excludes = new Excludes(request.excludes());
+        for (Optional<String> after = Optional.of(request.prefix()); after.isPresent();) {
+            throttle.throwIfStopped();
+            BucketAsOf.Page page = bucket.list(after.get());
+            for (ObjectKey key : page.maybeDeleted()) {
+                String name = key.value().substring(request.prefix().length());
+                if (excludes.matches(name)) {
+                    continue;
+                }
+                if (compared.findings().size() < MAX_NAMED_KEYS) {
+                    compared.report(Kind.MAYBE_DELETED, name, "");
+                } else {
+                    compared.add(Kind.MAYBE_DELETED, 1);
+                }
+            }
+            after = page.next();
         }
     }
 

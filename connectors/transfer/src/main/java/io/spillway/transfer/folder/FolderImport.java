@@ -96,11 +96,15 @@ public final class FolderImport implements Transfer {
     }
 
     public List<Notice> checkTopFolder() throws TransferException {
+        return omitsTopFolderAcl()
+                ? List.of(new Notice("The ACL of " + folder.path() + " itself is too large to be copied. An export"
+                        + " gives its folder a mode that grants no more; set the ACL there yourself.", false))
+                : List.of();
+    }
+
+    private boolean omitsTopFolderAcl() throws TransferException {
         try {
-            return readTopFolder().hasOversizedAcls()
-                    ? List.of(new Notice("The ACL of " + folder.path() + " itself is too large to be copied. An export"
-                            + " gives its folder a mode that grants no more; set the ACL there yourself.", false))
-                    : List.of();
+            return readTopFolder().hasOversizedAcls();
         } catch (IOException e) {
             throw new TransferException.Refused(unreadable(e));
         }
@@ -230,7 +234,10 @@ public final class FolderImport implements Transfer {
     }
 
     @Override
-    public void finishComparison(Tally compared) throws ObjectStoreException {
+    public void finishComparison(Tally compared) throws TransferException, ObjectStoreException {
+        if (omitsTopFolderAcl()) {
+            compared.report(Kind.ACL, ".", "the top folder's ACL exceeds about 1,500 bytes");
+        }
         bucket.countExtra(compared, name -> {
             // A clash among the objects of other clients is no fault of this import.
             if (compared.findings().size() < MAX_CLASHES && name.indexOf('\0') < 0

@@ -23,7 +23,8 @@ public final class CopyAssessment {
     private static final Map<Check, Kind> LOSSES = Map.of(CopyClaims.ACL, Kind.ACL, CopyClaims.ACL_UNKNOWN,
             Kind.ACL_UNKNOWN, CopyClaims.EXTENDED_ATTRIBUTES, Kind.EXTENDED_ATTRIBUTES, CopyClaims.HARD_LINK,
             Kind.HARD_LINK, CopyClaims.OWNER_NOT_SET, Kind.OWNER_NOT_SET, CopyClaims.SOURCE_ENCRYPTION,
-            Kind.SOURCE_ENCRYPTION, CopyClaims.WITHHELD, Kind.WITHHELD, CopyClaims.UNVERIFIED, Kind.UNVERIFIED);
+            Kind.SOURCE_ENCRYPTION, CopyClaims.WITHHELD, Kind.WITHHELD, CopyClaims.UNVERIFIED, Kind.UNVERIFIED,
+            CopyClaims.MAYBE_DELETED, Kind.MAYBE_DELETED);
 
     private CopyAssessment() {}
 

@@ -70,7 +70,8 @@ record ClusterBucketAsOf(ClusterReads store, ContainerName name, Instant moment)
         while (page.versions().isEmpty() && page.gone().isEmpty() && page.next().isPresent()) {
             page = read(prefix, page.next().get(), ObjectReader.ListRequest.MAX_LIMIT);
         }
-        return new Page(page.versions().stream().map(version -> version.stat(name)).toList(), page.gone(), page.next());
+        return new Page(page.versions().stream().map(version -> version.stat(name)).toList(), page.gone(),
+                page.maybeDeleted(), page.next());
     }
 
     @Override

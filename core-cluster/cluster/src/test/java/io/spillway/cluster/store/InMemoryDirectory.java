@@ -73,7 +73,7 @@ import io.spillway.policy.lifecycle.Deadlines;
  */
 final class InMemoryDirectory implements Directory {
     private static final PastVersions NO_PAST = new PastVersions(
-            new PastVersions.Reach(PastVersions.Source.NONE, Instant.EPOCH, false), List.of(), List.of(),
+            new PastVersions.Reach(PastVersions.Source.NONE, Instant.EPOCH, false), List.of(), List.of(), List.of(),
             Optional.empty());
 
     private final InstantSource clock = InstantSource.system();

@@ -10,9 +10,11 @@ import io.spillway.cluster.api.name.ObjectKey;
  * The versions that were current at a moment, in a range of keys. The lists are empty unless the moment is covered.
  *
  * @param gone the keys whose version of that moment no longer exists
+ * @param maybeDeleted the keys of those versions that a delete marker, since removed, may have hidden
  * @param next the last key that was looked at; empty at the end of the range
  */
-public record PastVersions(Reach reach, List<ObjectVersion> versions, List<ObjectKey> gone, Optional<String> next) {
+public record PastVersions(Reach reach, List<ObjectVersion> versions, List<ObjectKey> gone,
+        List<ObjectKey> maybeDeleted, Optional<String> next) {
     /** What tells a bucket's past. */
     public enum Source {
         HISTORY,

@@ -16,9 +16,10 @@ public interface BucketAsOf {
      * A page in key order. Only the last one may be empty.
      *
      * @param gone the keys whose version of that moment no longer exists
+     * @param maybeDeleted the keys of those objects that a delete marker, since removed, may have hidden
      * @param next the key after which the next page begins; empty at the end
      */
-    record Page(List<ObjectStat> objects, List<ObjectKey> gone, Optional<String> next) {}
+    record Page(List<ObjectStat> objects, List<ObjectKey> gone, List<ObjectKey> maybeDeleted, Optional<String> next) {}
 
     /**
      * How well a moment is known.

@@ -14,6 +14,7 @@ public final class CopyClaims {
     public static final Check SOURCE_ENCRYPTION = loss("source-encryption", "what the source encrypts is encrypted");
     public static final Check WITHHELD = loss("withheld", "the source has withheld nothing");
     public static final Check UNVERIFIED = loss("unverified", "all bytes match a checksum of the source");
+    public static final Check MAYBE_DELETED = loss("maybe-deleted", "every file existed at the exported moment");
 
     public static final Claim IMPORTED = Claim.of("imported", "the copy matches the source", "the copy is incomplete",
             JobClaims.ENDED, SOURCE_NOT_EMPTY, COMPARED, STORED_DATA, ACL, EXTENDED_ATTRIBUTES, SOURCE_ENCRYPTION,
@@ -24,7 +25,7 @@ public final class CopyClaims {
             COMPARED, STORED_DATA, ACL, EXTENDED_ATTRIBUTES);
     public static final Claim EXPORTED = Claim.of("exported", "the copy matches the source", "the copy is incomplete",
             JobClaims.ENDED, SOURCE_NOT_EMPTY, COMPARED, ACL, ACL_UNKNOWN, EXTENDED_ATTRIBUTES, HARD_LINK,
-            OWNER_NOT_SET);
+            OWNER_NOT_SET, MAYBE_DELETED);
 
     public static final Check BACKUP_USABLE = Check.of("backup-usable",
             "the backup is the nearest one, and shows a single moment");

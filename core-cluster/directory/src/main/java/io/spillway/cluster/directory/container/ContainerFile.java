@@ -40,6 +40,7 @@ import io.spillway.cluster.directory.UpkeepCommand.CorrectUsage;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.backup.ContainerSnapshot;
+import io.spillway.cluster.directory.container.history.VersionGaps;
 import io.spillway.cluster.directory.container.location.GarbageTable;
 import io.spillway.cluster.directory.container.setting.ContainerSettings;
 import io.spillway.cluster.directory.container.setting.LifecycleTable;
@@ -179,6 +180,8 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
                     ContainerSchema.FORMAT.migrate(database, operation.level());
                     header.level = operation.level();
                     header.protection = null;
+                    VersionGaps.beginRecordingMarkers(new Transaction(database, header, header.lastOperationMillis),
+                            header.versioning);
                 }
                 if (operation.command() instanceof FileCommand.Handoff step) {
                     outcomes.add(CommandCodec.encode(moving.apply(database, header, step)));

@@ -52,13 +52,13 @@ final class PastListing {
         if (covered) {
             add(key);
         }
-        return new PastVersions(reach, versions, gone, Optional.empty());
+        return result(Optional.empty());
     }
 
     /** @param tables those in which a key of a bucket without a history can have a row */
     PastVersions list(String prefix, String after, int limit, List<String> tables) {
         if (!covered) {
-            return new PastVersions(reach, List.of(), List.of(), Optional.empty());
+            return result(Optional.empty());
         }
         byte[] first = Ids.utf8(prefix);
         byte[] behind = Ids.successor(Ids.utf8(after));
@@ -78,7 +78,13 @@ final class PastListing {
                 && next.filter(key -> version.key().compareTo(key) > 0).isEmpty()).forEach(versions::add);
         changed.forEach(this::add);
         versions.sort(Comparator.comparing(ObjectVersion::key));
-        return new PastVersions(reach, versions, gone, next.map(ObjectKey::value));
+        return result(next.map(ObjectKey::value));
+    }
+
+    private PastVersions result(Optional<String> next) {
+        return new PastVersions(reach, versions, gone, reach.source() == Source.VERSIONS
+                ? versions.stream().map(ObjectVersion::key).filter(VersionGaps.mayHaveHadMarker(file, moment)).toList()
+                : List.of(), next);
     }
 
     private void add(ObjectKey key) {

@@ -19,6 +19,7 @@ import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.StreamCommand.ApplyDivergent;
 import io.spillway.cluster.directory.container.Header;
 import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.history.VersionGaps;
 import io.spillway.cluster.directory.container.setting.LifecycleTable;
 import io.spillway.cluster.directory.container.setting.NotificationTable;
 import io.spillway.cluster.directory.container.setting.SettingTable;
@@ -94,6 +95,7 @@ public final class DivergentReplay {
     /** Object lock needs versioning; without it an overwrite would destroy a locked version. */
     private static void enableLocking(Transaction tx, ObjectLock.Settings locking) {
         if (tx.header().locking == null) {
+            VersionGaps.beginRecordingMarkers(tx, Versioning.ENABLED);
             tx.header().versioning = Versioning.ENABLED;
             tx.header().locking = locking;
             tx.recordSettings();
@@ -108,6 +110,7 @@ public final class DivergentReplay {
         Header header = tx.header();
         settings.locking().ifPresent(locking -> header.locking = locking);
         if (header.locking == null && settings.versioning() != Versioning.OFF) {
+            VersionGaps.beginRecordingMarkers(tx, settings.versioning());
             header.versioning = settings.versioning();
         }
         header.maxObjects = settings.mostObjects().orElse(null);

@@ -621,6 +621,7 @@ public final class ReplicationCommands {
         header.state = Header.State.OPEN;
         DeferredSections.discard(tx);
         ReplicatedHistory.promote(tx);
+        VersionGaps.notePromotion(tx);
         if (ContainerSchema.FORMAT.levelOf(tx.file()).isAtLeast(FormatLevel.V24)) {
             // What the other site has imported is older than this site's last policy run, so the next run has to be a
             // full one.

@@ -20,7 +20,8 @@ public interface SiteDirectory extends RegistryDirectory, VersionRows {
     long registryPosition();
 
     /** Returns a page of current versions in key order. */
-    ContainerRows.VersionPage list(ContainerRef container, ObjectReader.ListRequest request) throws ObjectStoreException;
+    ContainerRows.VersionPage list(ContainerRef container, ObjectReader.ListRequest request)
+            throws ObjectStoreException;
 
     /** Returns a container's exact usage. */
     Usage usage(ContainerRef container) throws ObjectStoreException;
