@@ -15,7 +15,7 @@
 @template.protect.table(visit = visit, buckets = buckets)
 </section>
 @endif
-<p><a href="/recovery">Recovery report and tests</a></p>
+<p><a href="/protection-report">Recovery report and tests</a></p>
 <section>
 <h2>Protect a bucket</h2>
 <p>Add this line to its policy. The target gets every write within about a minute, and the history lets you roll back overwrites and deletes.</p>

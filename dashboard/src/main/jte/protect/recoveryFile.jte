@@ -14,6 +14,7 @@ th, td { padding: .35rem .6rem .35rem 0; border-bottom: 1px solid #c9ced6; text-
 tr { break-inside: avoid; }
 .key { overflow-wrap: anywhere; }
 td.key { min-width: 5rem; }
+time { white-space: nowrap; }
 .badge { font-weight: 600; }
 .good { color: #17663a; }
 .warn { color: #a3231b; }

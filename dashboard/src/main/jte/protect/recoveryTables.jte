@@ -10,11 +10,11 @@
 <p>No bucket is protected to a target.</p>
 @else
 <p>The loss of the site loses the writes since a bucket's recovery point. <em>Promised</em> is the greatest age that its policy allows, and <em>reached</em> the greatest that it may have had while it was observed.</p>
-<table data-plain>
+<table class="stack" data-plain>
 <thead><tr><th scope="col">Bucket</th><th scope="col">Target</th><th scope="col">Promised</th><th scope="col">Reached</th><th scope="col">Lapses</th><th scope="col">Observed</th><th scope="col">Last test</th></tr></thead>
 <tbody>
 @for(var bucket : report.buckets())
-<tr><td class="key">${bucket.bucket()}</td><td class="key">${bucket.target()}</td><td>${bucket.promised()}</td><td>${bucket.reached()}</td><td>@if(bucket.lateSeconds() + bucket.missingSeconds() > 0)<strong>${bucket.lapses()}</strong>@else${bucket.lapses()}@endif</td><td>${bucket.observed()}</td><td>${bucket.describeLastTest()}</td></tr>
+<tr><td class="key">${bucket.bucket()}</td><td data-name="Target" class="key">${bucket.target()}</td><td data-name="Promised">${bucket.promised()}</td><td data-name="Reached">${bucket.reached()}</td><td data-name="Lapses">@if(bucket.lateSeconds() + bucket.missingSeconds() > 0)<strong>${bucket.lapses()}</strong>@else${bucket.lapses()}@endif</td><td data-name="Observed">${bucket.observed()}</td><td data-name="Last test">${bucket.describeLastTest()}</td></tr>
 @endfor
 </tbody>
 </table>
@@ -41,11 +41,11 @@
 @if(report.tests().isEmpty())
 <p>No test ran in this period.</p>
 @else
-<table data-plain>
+<table class="stack" data-plain>
 <thead><tr><th scope="col">Started</th><th scope="col">Target</th><th scope="col">Result</th><th scope="col">Time to serve</th><th scope="col">Coverage</th></tr></thead>
 <tbody>
 @for(var test : report.tests())
-<tr><td>${test.begun().truncatedTo(ChronoUnit.SECONDS).toString()}</td><td class="key">${test.target()}</td><td><span class="badge ${test.assessment().holds() ? "good" : "warn"}">${Words.capitalize(test.result())}</span></td><td>${test.timeToServe()}</td><td>${test.coverage()}@if(test.problem() != null)<br><span class="key">${test.problem()}</span>@endif@for(var failure : test.firstFailures())<br><span class="key">${failure}</span>@endfor</td></tr>
+<tr><td data-name="Started"><time>${test.begun().truncatedTo(ChronoUnit.SECONDS).toString()}</time></td><td data-name="Target" class="key">${test.target()}</td><td data-name="Result"><span class="badge ${test.assessment().holds() ? "good" : "warn"}">${Words.capitalize(test.result())}</span></td><td data-name="Time to serve">${test.timeToServe()}</td><td data-name="Coverage">${test.coverage()}@if(test.problem() != null)<br><span class="key">${test.problem()}</span>@endif@for(var failure : test.firstFailures())<br><span class="key">${failure}</span>@endfor</td></tr>
 @endfor
 </tbody>
 </table>

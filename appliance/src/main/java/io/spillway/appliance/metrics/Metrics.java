@@ -148,6 +148,11 @@ public final class Metrics implements RequestObserver, AutoCloseable {
         return this;
     }
 
+    public Metrics withRecoveryTests(Supplier<Map<String, Boolean>> passedByTarget) {
+        state.setRecoveryTests(passedByTarget);
+        return this;
+    }
+
     public void auditEntryUncopied() {
         uncopiedAuditEntries.increment();
     }

@@ -86,6 +86,7 @@ public final class StateMetrics {
     private final Map<String, Double> counterValues = new ConcurrentHashMap<>();
     /** The subjects of the cluster's damage and capacity alarms. */
     private List<String> clusterAlarmSubjects = List.of();
+    private Supplier<Map<String, Boolean>> recoveryTests = Map::of;
 
     /**
      * The services that supply metric values.
@@ -113,6 +114,10 @@ public final class StateMetrics {
     }
 
     /** Updates all metrics. Those of an unavailable component are omitted, which alert rules can detect. */
+    synchronized void setRecoveryTests(Supplier<Map<String, Boolean>> passedByTarget) {
+        recoveryTests = passedByTarget;
+    }
+
     synchronized void refresh() {
         Optional<TierStatistics.Count> census = sources.census().latest();
         refreshCluster(census);
@@ -122,6 +127,10 @@ public final class StateMetrics {
         FreeMetrics.refresh(this::setGauge, sources.freeJobs());
         LineMetrics.refresh(this, sources.targets().lines());
         ProtectionMetrics.refresh(this::setGauge, sources.protection().get(), sources.clock().instant());
+        Map<Tags, Number> tested = new LinkedHashMap<>();
+        recoveryTests.get().forEach((target, passed) -> tested.put(Tags.of("target", target), passed ? 1 : 0));
+        setGauge("recovery.test.passed", "1 if a target's last recovery test has passed, else 0. On the leader.",
+                tested);
         PromiseMetrics.refresh(this, sources.promises().compareAll());
         alerts();
         site();

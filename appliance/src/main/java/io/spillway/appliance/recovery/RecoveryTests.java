@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 import io.spillway.appliance.recovery.RecoveryTest.BucketResult;
 import io.spillway.cloud.api.CloudException;
@@ -77,6 +78,16 @@ public final class RecoveryTests extends JobRunner<RecoveryTest> {
 
     private TypedTable<BucketResult> bucketTable(String target) {
         return BUCKETS.under(target + "/").in(host().stateStore());
+    }
+
+    /** Returns whether each target's last finished test has passed. */
+    public Map<String, Boolean> lastVerdicts() {
+        List<String> targets = targets();
+        return list().stream()
+                .filter(test -> test.state().isOver() && test.state() != JobState.CANCELLED
+                        && targets.contains(test.target()))
+                .collect(Collectors.toMap(RecoveryTest::target, test -> test.assess(host().clock().instant()).holds(),
+                        (newest, _) -> newest));
     }
 
     /** Returns when the target's next test is due; empty if none is scheduled. */

@@ -78,6 +78,8 @@ class RecoveryPointCommandTest extends ServedScenario {
         assertThat(run(0, "bucket later-writes list films"))
                 .contains("written 5 B index", "conflict 5 B contested", "deleted - deleted").doesNotContain("pack");
 
+        run(0, "bucket protection films --wait");
+
         run(0, "bucket history purge films --before 0s --yes");
         run(4, "bucket later-writes take films --prefix absent --yes");
         assertThat(run(0, "bucket later-writes discard films --prefix unwanted --yes")).contains("Discarded 1 write");

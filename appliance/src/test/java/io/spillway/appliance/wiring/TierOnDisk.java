@@ -302,6 +302,7 @@ public final class TierOnDisk implements AutoCloseable {
                         .orElse(List.of()),
                 cluster.directory().namespaces(),
                 cluster.directory().levels(), routes.plans().costPromises(), Clock.systemUTC()))
+                .withRecoveryTests(() -> Map.of("cold", true))
                 .withGroups(cluster.directory().groups(), cluster.conscience()::isReachable);
     }
 

@@ -24,7 +24,7 @@ import io.spillway.dashboard.PageAccess;
 import io.spillway.dashboard.Visit;
 
 /** Serves the recovery report, as a page and as a file. */
-@Controller("/recovery")
+@Controller("/protection-report")
 @ExecuteOn(TaskExecutors.BLOCKING)
 @Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)

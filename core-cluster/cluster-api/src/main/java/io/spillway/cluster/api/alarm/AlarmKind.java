@@ -149,7 +149,7 @@ public enum AlarmKind {
             "Find out what else writes to the target, and audit it"),
     RESTORE_CHECK(CRITICAL, "restore from target $1", "/targets",
             "a $0 may be incomplete", "Correct the cause, and back up again"),
-    RECOVERY_TEST(CRITICAL, "recovery test of target $1", "/recovery",
+    RECOVERY_TEST(CRITICAL, "recovery test of target $1", "/protection-report",
             "the $0 has failed or is overdue", "Correct the cause, and test again"),
     // Policies.
     POLICY_FROZEN(WARNING, "policy $1", "/policies",

@@ -2,6 +2,7 @@ package io.spillway.cluster.directory.container.backup;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +40,7 @@ final class Fallback {
 
     private final Transaction tx;
     private final AvailableVolumes volumes;
+    private final List<byte[]> lostWrites = new ArrayList<>();
 
     private Fallback(Transaction tx, AvailableVolumes volumes) {
         this.tx = tx;
@@ -79,6 +81,8 @@ final class Fallback {
         keys.stream().filter(key -> fallback.fallBack(key, first, protection.since())).forEach(changed::add);
         if (hasPoint) {
             LaterWriteTable.returnTo(tx, keys, first - 1, fallback::isLost, MISSING_VOLUME_GRACE_MILLIS, changed::add);
+            // The bucket no longer has these writes, so its protection lacks nothing without them.
+            fallback.lostWrites.forEach(version -> UnprotectedTable.remove(tx, version));
         }
         HistoryBatches.markMissingBatches(tx, volumes);
         return Optional.of(new RebuildResult.Protected(Optional.of(Instant.ofEpochMilli(point)).filter(_ -> hasPoint),
@@ -99,6 +103,7 @@ final class Fallback {
             for (UnprotectedTable.Entry entry : page) {
                 if (entry.findVersionRow(tx.file()).filter(this::isLost).isPresent()) {
                     entry.store(tx, "REPLACE", Standing.LOST);
+                    lostWrites.add(entry.version());
                     first = entry.time() > 0 ? Math.min(first, entry.time()) : first;
                 }
             }
