@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -48,6 +49,8 @@ public final class RecoveryTests extends JobRunner<RecoveryTest> {
     private static final int MAX_FINISHED_JOBS = 110;
     /** A failed test is repeated after this time, and a test that has not ended by then is overdue. */
     private static final Duration DAY = Duration.ofDays(1);
+    /** A short outage, or a bucket that is deleted meanwhile, must not fail a test. Each attempt has the whole budget. */
+    private static final int MAX_ATTEMPTS = 3;
 
     private final RecoveryTrial.Ports ports;
     private final TargetRecords records;
@@ -155,7 +158,7 @@ public final class RecoveryTests extends JobRunner<RecoveryTest> {
     }
 
     /** A test that has just begun is not late, even if the appliance was off when it was due. */
-    private static Supplier<Optional<String>> describeDelay(Optional<Instant> due, Optional<RecoveryTest> open,
+    static Supplier<Optional<String>> describeDelay(Optional<Instant> due, Optional<RecoveryTest> open,
             Instant now) {
         return () -> due
                 .filter(time -> time.plus(DAY).isBefore(now)
@@ -197,12 +200,15 @@ public final class RecoveryTests extends JobRunner<RecoveryTest> {
         return !isStarted();
     }
 
-    /** A test that cannot run has failed, and the schedule repeats it. Only storing its result is retried. */
     @Override
     protected PeriodicTask.Work createStep(JobRun<RecoveryTest> run) {
+        var attempts = new AtomicInteger();
         return () -> {
             String target = run.job().target();
             RecoveryTest ended = runTrial(run, target);
+            if (ended.state() == JobState.FAILED && attempts.incrementAndGet() < MAX_ATTEMPTS) {
+                throw new IOException(ended.problem().orElseThrow());
+            }
             run.throttle().throwIfStopped();
             SCHEDULES.in(host().stateStore()).put(target, new Schedule(host().clock().instant(), ended.failure()));
             setAlarm(target, ended.failure().map("has failed: "::concat));

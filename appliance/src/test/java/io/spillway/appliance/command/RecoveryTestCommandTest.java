@@ -9,6 +9,7 @@ import java.util.List;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.RecoveryTestAnswer;
+import io.spillway.admin.WorkState;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -93,6 +94,15 @@ class RecoveryTestCommandTest extends ServedScenario {
 
         restart("tier.recovery-test-space=1KiB");
         assertThat(run(4, "backup test --from cold")).contains("no bucket's backup fits the budgets");
+    }
+
+    @Test
+    void aTestThatCannotRunFails() throws Exception {
+        swift("PUT", "films/k", "inline");
+        run(0, "backup create --to cold");
+        Files.move(folder.resolve("cold"), folder.resolve("unplugged"));
+        assertThat(test(1).state()).isEqualTo(WorkState.FAILED);
+        assertThat(run(0, "status")).contains("recovery test of target cold: has failed");
     }
 
     @Test
