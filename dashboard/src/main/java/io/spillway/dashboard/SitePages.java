@@ -37,6 +37,7 @@ import io.spillway.admin.SiteAnswer.SiteSettingsAnswer;
 import io.spillway.admin.SiteHistoryAnswer;
 import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.SiteCalls;
+import io.spillway.cluster.api.verdict.Depth;
 import io.spillway.cluster.api.verdict.SiteClaims;
 
 /** Serves the page for site replication and failover. */
@@ -124,14 +125,14 @@ public class SitePages {
     /** Compares the two sites, and reloads the page when done. */
     @Post("/compare")
     HttpResponse<String> verifyReplication(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        PageAccess.currentVisit(request).execute(SiteCalls.verify(List.of()));
+        PageAccess.currentVisit(request).execute(SiteCalls.verify(List.of(), Depth.LISTING));
         return Visit.reloadPage();
     }
 
     /** Tests whether the secondary is ready for failover. */
     @Post("/drill")
     HttpResponse<String> runFailoverDrill(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        PageAccess.currentVisit(request).execute(SiteCalls.drill(List.of()));
+        PageAccess.currentVisit(request).execute(SiteCalls.drill(List.of(), Depth.SAMPLE));
         return Visit.reloadPage();
     }
 

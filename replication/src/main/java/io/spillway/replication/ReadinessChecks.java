@@ -8,6 +8,7 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.Depth;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.registry.SyncRecord;
 import io.spillway.replication.failover.FailoverDrill;
@@ -47,11 +48,11 @@ final class ReadinessChecks {
         this.record = new SyncRecord(siteContext.directory(), siteContext.namespace());
     }
 
-    Assessed<DrillReport> drill(List<String> accepted) throws IOException {
+    Assessed<DrillReport> drill(List<String> accepted, Depth depth) throws IOException {
         DrillReport report = assessor.complete(roles.site().role() == Role.FOLLOWS
-                ? drill.run(roles.recoveryPoint())
-                : askSecondary(Optional.empty()), settings.differences());
-        Assessment assessment = assessor.assessDrill(report).accepting(accepted);
+                ? drill.run(roles.recoveryPoint(), depth)
+                : askSecondary(Optional.empty(), depth), settings.differences());
+        Assessment assessment = assessor.assessDrill(report, depth).accepting(accepted);
         try {
             // Earlier levels have no such rows.
             if (siteContext.directory().levels().current().isAtLeast(FormatLevel.V25)) {
@@ -68,12 +69,12 @@ final class ReadinessChecks {
     }
 
     /** Runs at the primary. Equal metadata proves nothing about objects whose bytes either site knows to be lost. */
-    Assessment assess(VerificationReport report) throws IOException {
-        return assessor.assessVerification(report, askSecondary(Optional.of(true)));
+    Assessment assess(VerificationReport report, Depth depth) throws IOException {
+        return assessor.assessVerification(report, askSecondary(Optional.of(true), depth), depth);
     }
 
-    private DrillReport askSecondary(Optional<Boolean> knownLosses) throws IOException {
-        var request = new Message.BeginDrill(siteContext.random().nextLong(), knownLosses);
+    private DrillReport askSecondary(Optional<Boolean> knownLosses, Depth depth) throws IOException {
+        var request = new Message.BeginDrill(siteContext.random().nextLong(), knownLosses, Optional.of(depth));
         return outageAlarm.runWithPeer(roles.site(), () -> poll(request));
     }
 

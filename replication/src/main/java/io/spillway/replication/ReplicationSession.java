@@ -18,6 +18,7 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Waits;
+import io.spillway.cluster.api.verdict.Depth;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
@@ -595,11 +596,11 @@ final class ReplicationSession implements AutoCloseable {
         return readiness;
     }
 
-    Assessed<DrillReport> drill(List<String> accepted) throws IOException {
+    Assessed<DrillReport> drill(List<String> accepted, Depth depth) throws IOException {
         if (roles.site().role() == Role.WRITES) {
             changeSettings((_, site) -> replicator.announce(site));
         }
-        return readiness.drill(accepted);
+        return readiness.drill(accepted, depth);
     }
 
     PairStatus status() {

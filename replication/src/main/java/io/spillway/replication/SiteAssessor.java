@@ -14,6 +14,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.api.verdict.Assessment;
 import io.spillway.cluster.api.verdict.Check;
+import io.spillway.cluster.api.verdict.Depth;
 import io.spillway.cluster.api.verdict.Result;
 import io.spillway.cluster.api.verdict.SiteClaims;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
@@ -82,7 +83,7 @@ final class SiteAssessor {
     }
 
     /** @param drill a report that {@link #complete} has returned */
-    Assessment assessDrill(DrillReport drill) throws IOException {
+    Assessment assessDrill(DrillReport drill, Depth depth) throws IOException {
         Site site = roles.site();
         List<String> replicated = replicatedBuckets(site);
         Set<String> tried = drill.buckets().stream().filter(BucketDrill::tried).map(BucketDrill::name)
@@ -92,7 +93,7 @@ final class SiteAssessor {
                 .examined(SiteClaims.BUCKETS_WORK, replicated.size(), drill.buckets().stream()
                         .flatMap(bucket -> bucket.problems().stream().map(problem -> bucket.name() + ": " + problem))
                         .toList())
-                .with(SiteClaims.OBJECTS_READ, describeSample(drill));
+                .with(SiteClaims.OBJECTS_READ, describeSample(drill, depth));
         List<String> untried = replicated.stream().filter(name -> !tried.contains(name)).toList();
         if (!untried.isEmpty()) {
             assessment = assessment.unknown(SiteClaims.BUCKETS_WORK,
@@ -108,7 +109,10 @@ final class SiteAssessor {
     }
 
     /** An object that could not be read is a problem of its bucket. Clients may have written during the drill. */
-    private static Result describeSample(DrillReport drill) {
+    private static Result describeSample(DrillReport drill, Depth depth) {
+        if (depth == Depth.FULL && drill.buckets().stream().anyMatch(bucket -> bucket.objects().isEmpty())) {
+            return new Result.Unknown("the secondary's release reads only a sample; upgrade it first");
+        }
         List<BucketDrill> sampled = drill.buckets().stream().filter(bucket -> bucket.read() > 0).toList();
         return new Result.Passed(drill.at(), sampled.stream().mapToLong(BucketDrill::read).sum(),
                 sampled.stream().mapToLong(bucket -> Math.max(bucket.read(), bucket.objects().orElse(0L))).sum());
@@ -119,7 +123,7 @@ final class SiteAssessor {
     }
 
     /** @param atSecondary the secondary's report of the objects that it knows to be lost */
-    Assessment assessVerification(VerificationReport report, DrillReport atSecondary) throws IOException {
+    Assessment assessVerification(VerificationReport report, DrillReport atSecondary, Depth depth) throws IOException {
         Site site = roles.site();
         Set<String> compared = report.buckets().stream().map(VerificationReport.OfBucket::name)
                 .collect(Collectors.toSet());
@@ -129,7 +133,11 @@ final class SiteAssessor {
                                 .map(problem -> describeLost(bucket.name(), "site " + site.name(), problem))))
                 .toList();
         List<String> refused = coverage(site).map(Coverage::refused).orElse(List.of());
-        return assessScope(SiteClaims.IN_SYNC.assess(report.at()), site, report.buckets().size()).examined(
+        Assessment start = SiteClaims.ofVerification(depth).assess(report.at());
+        if (depth != Depth.LISTING) {
+            start = start.with(SiteClaims.OBJECTS_READ, describeSample(atSecondary, depth));
+        }
+        return assessScope(start, site, report.buckets().size()).examined(
                 SiteClaims.SAME_VERSIONS, report.buckets().size(),
                 Stream.concat(
                         report.buckets().stream().filter(bucket -> bucket.late() > 0)

@@ -22,6 +22,7 @@ import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.api.transition.SiteReplicaVerifier;
 import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.Depth;
 import io.spillway.cluster.api.verdict.Result;
 import io.spillway.cluster.api.verdict.SiteClaims;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
@@ -432,7 +433,12 @@ public final class SitePair implements AutoCloseable {
 
     /** Returns the verdict on a report that {@link #verify} has just returned. */
     public Assessment assess(VerificationReport report) throws IOException {
-        return requireSession().readiness().assess(report);
+        return assess(report, Depth.LISTING);
+    }
+
+    /** Has the secondary read data for the verdict, unless the depth is a listing. */
+    public Assessment assess(VerificationReport report, Depth depth) throws IOException {
+        return requireSession().readiness().assess(report, depth);
     }
 
     /**
@@ -441,7 +447,11 @@ public final class SitePair implements AutoCloseable {
      * @throws IOException if the secondary is unreachable
      */
     public Assessed<DrillReport> drill(List<String> accepted) throws IOException {
-        return requireSession().drill(accepted);
+        return drill(accepted, Depth.SAMPLE);
+    }
+
+    public Assessed<DrillReport> drill(List<String> accepted, Depth depth) throws IOException {
+        return requireSession().drill(accepted, depth);
     }
 
     /**

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.verdict.Depth;
 import io.spillway.cluster.api.verdict.Result;
 import io.spillway.cluster.api.verdict.SiteClaims;
 import io.spillway.cluster.directory.command.Cbor;
@@ -34,6 +35,8 @@ class SiteAssessorTest extends TwoSites {
         damaged[50_000] ^= 1;
         Files.write(chunk, damaged);
 
+        assertThat(a.pair().drill(List.of(), Depth.FULL).assessment().unmet()).contains(SiteClaims.BUCKETS_WORK);
+        assertThat(a.pair().assess(a.pair().verify(), Depth.FULL).unmet()).contains(SiteClaims.NONE_LOST);
         var first = a.pair().drill(List.of());
         assertThat(first.assessment().result(SiteClaims.OBJECTS_READ))
                 .isEqualTo(new Result.Passed(first.report().at(), 500, 501));

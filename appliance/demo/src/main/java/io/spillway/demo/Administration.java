@@ -32,6 +32,7 @@ import io.spillway.admin.call.SiteCalls;
 import io.spillway.admin.call.TargetCalls;
 import io.spillway.admin.call.TransferCalls;
 import io.spillway.cluster.api.account.CredentialsException;
+import io.spillway.cluster.api.verdict.Depth;
 import io.spillway.cluster.datadirectory.AdminToken;
 import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
 import io.spillway.cluster.datadirectory.RunFile;
@@ -143,7 +144,7 @@ final class Administration implements AutoCloseable {
 
     /** Compares both sites, and has what differs sent again. */
     ProofAnswer compareSites() throws UnreachableException, RefusedException {
-        return client.call(SiteCalls.verify(List.of()));
+        return client.call(SiteCalls.verify(List.of(), Depth.LISTING));
     }
 
     /** Returns the keys that this site had not replicated at the time of the failover. */

@@ -38,6 +38,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.verdict.Assessment;
 import io.spillway.cluster.api.verdict.Claim;
+import io.spillway.cluster.api.verdict.Depth;
 import io.spillway.cluster.api.verdict.SiteClaims;
 import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.registry.SealedSites.Site;
@@ -247,10 +248,11 @@ public class SiteController {
     /** Compares both sites, repairs differences, and returns a report. */
     @Post("/v1/site/proofs")
     @Needs(Role.OPERATOR)
-    ProofAnswer verify(@Nullable @Body Acceptance body) throws TierException {
+    ProofAnswer verify(@Nullable @Body Verification body) throws TierException {
         List<String> accepted = parseLosses(SiteClaims.IN_SYNC, body == null ? null : body.accept());
+        Depth depth = RequestedDepth.atLeast(Depth.LISTING, body == null ? null : body.depth());
         VerificationReport report = withPair(SitePair::verify);
-        Assessment assessment = withPair(pair -> pair.assess(report)).accepting(accepted);
+        Assessment assessment = withPair(pair -> pair.assess(report, depth)).accepting(accepted);
         return toAnswer(report, assessment.holds(), assessment);
     }
 
@@ -282,9 +284,10 @@ public class SiteController {
     /** Tests whether the secondary is ready for failover, without promoting it. */
     @Post("/v1/site/drills")
     @Needs(Role.OPERATOR)
-    DrillAnswer drill(@Nullable @Body Acceptance body) throws TierException {
+    DrillAnswer drill(@Nullable @Body Verification body) throws TierException {
         List<String> accepted = parseLosses(SiteClaims.FAILOVER_READY, body == null ? null : body.accept());
-        var drilled = withPair(pair -> pair.drill(accepted));
+        Depth depth = RequestedDepth.atLeast(Depth.SAMPLE, body == null ? null : body.depth());
+        var drilled = withPair(pair -> pair.drill(accepted, depth));
         DrillReport drill = drilled.report();
         DrillAnswer report = new DrillAnswer(drill.at(), drilled.assessment().holds(), drill.complete(),
                 drill.took().toMillis(), drill.keys(),
@@ -436,6 +439,15 @@ public class SiteController {
     /** @param accept the names of the losses to accept */
     @Serdeable
     record Acceptance(@Nullable List<String> accept) {}
+
+    /**
+     * How to verify the secondary.
+     *
+     * @param accept the names of the losses to accept
+     * @param depth how much data to read: listing (not for a drill), sample or full; by default the least
+     */
+    @Serdeable
+    record Verification(@Nullable List<String> accept, @Nullable String depth) {}
 
     private Optional<SitePair> pair() {
         return sitePairs.map(all -> all.of(RequestNamespace.current()));

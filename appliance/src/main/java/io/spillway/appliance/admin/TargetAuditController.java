@@ -20,6 +20,7 @@ import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.verdict.Depth;
 import io.spillway.tier.audit.AuditReport;
 import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.engine.TieringEngine;
@@ -50,11 +51,13 @@ public class TargetAuditController {
     @Needs(Role.OPERATOR)
     TargetAuditAnswer begin(@Body NewAudit audit) throws TierException, ObjectStoreException {
         String target = RequestNamespace.qualify(audit.target());
-        return toAnswer(engine.auditor().requestAudit(target).orElseThrow(() -> new TierException(
-                TargetRecords.members(target).size() > 1
-                        ? target + " is a pair of targets; each has an audit of its own, so name one of them"
-                        : "there is no target \"" + target + "\" that is in service here; spillway target list shows"
-                                + " all targets. If it is read-only here, audit it at the site that owns it")));
+        return toAnswer(engine.auditor().requestAudit(target, RequestedDepth.atLeast(Depth.SAMPLE, audit.depth()))
+                .orElseThrow(() -> new TierException(
+                        TargetRecords.members(target).size() > 1
+                                ? target + " is a pair of targets; each has an audit of its own, so name one of them"
+                                : "there is no target \"" + target
+                                        + "\" that is in service here; spillway target list shows"
+                                        + " all targets. If it is read-only here, audit it at the site that owns it")));
     }
 
     private TargetAuditAnswer toAnswer(AuditReport report) {
@@ -85,7 +88,11 @@ public class TargetAuditController {
         return new Stray(report.count(objects), bytes.map(report::count).orElse(0L), report.examples().get(objects));
     }
 
-    /** Which target to audit. */
+    /**
+     * Which target to audit.
+     *
+     * @param depth how much data to read: sample, which is the default, or full
+     */
     @Serdeable
-    record NewAudit(@Nullable String target) {}
+    record NewAudit(@Nullable String target, @Nullable String depth) {}
 }

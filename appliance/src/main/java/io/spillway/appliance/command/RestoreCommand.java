@@ -30,6 +30,7 @@ import io.spillway.appliance.node.VaultConnection;
 import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.Confirmation;
 import io.spillway.cli.common.ConsoleCommand;
+import io.spillway.cli.common.DepthOption;
 import io.spillway.cli.common.MomentConverter;
 import io.spillway.cli.text.Paragraph;
 import io.spillway.cli.text.TextTable;
@@ -44,6 +45,7 @@ import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.verdict.Assessment;
 import io.spillway.cluster.api.verdict.AuditClaims;
+import io.spillway.cluster.api.verdict.Depth;
 import io.spillway.keys.RecoveryKey;
 import io.spillway.tier.restore.Restore;
 import io.spillway.tier.restore.Restore.PlainBackups;
@@ -130,6 +132,9 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
             description = "Dry run: change nothing outside the data directory, and leave in it only the list of"
                     + " objects that would be lost.")
     private boolean rehearse;
+
+    @Mixin
+    private DepthOption depth = new DepthOption();
 
     @Option(names = "--read-only",
             description = "Make an appliance that only reads: it takes nothing over, refuses writes, runs no policies"
@@ -254,6 +259,9 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
     }
 
     private NodeRestore.Purpose purpose() {
+        if (depth.isGiven() && !rehearse) {
+            throw new ParameterException(command.commandLine(), "--depth needs --rehearse");
+        }
         if (asOf.isPresent() && !readOnly) {
             throw new ParameterException(command.commandLine(), "--as-of needs --read-only");
         }
@@ -264,7 +272,7 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
         if (readOnly) {
             return new NodeRestore.Purpose.View(asOf.orElse(Instant.MAX));
         }
-        return rehearse ? NodeRestore.Purpose.REHEARSAL : NodeRestore.Purpose.NODE;
+        return rehearse ? new NodeRestore.Purpose.Rehearsal(depth.atLeast(Depth.SAMPLE)) : NodeRestore.Purpose.NODE;
     }
 
     private RestoreAnswer toAnswer(NodeRestore.RestoreResult restored, Assessment assessment, List<String> branches,

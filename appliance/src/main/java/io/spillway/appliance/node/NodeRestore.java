@@ -34,6 +34,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.restore.RebuildResult;
+import io.spillway.cluster.api.verdict.Depth;
 import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.chunk.ChunkFiles;
 import io.spillway.cluster.chunk.DirectoryChunkVolume;
@@ -115,12 +116,11 @@ public final class NodeRestore {
     public sealed interface Purpose {
         /** The restored node takes over the target. */
         Purpose NODE = new Node();
-        /** A dry run, which only reads the target and leaves only the list of lost objects. */
-        Purpose REHEARSAL = new Rehearsal();
 
         record Node() implements Purpose {}
 
-        record Rehearsal() implements Purpose {}
+        /** A dry run, which only reads the target and leaves only the list of lost objects. */
+        record Rehearsal(Depth depth) implements Purpose {}
 
         /** The node that is made is a {@link ReadOnlyView} of the last backups up to this time. */
         record View(Instant asOf) implements Purpose {}
@@ -337,7 +337,9 @@ public final class NodeRestore {
                     Optional.of(clock.instant()).filter(_ -> !superseded));
             new RestoreLosses(engine.stateStore(), data.resolve(NodeFolders.DIRECTORY)).publish();
             PackCheck packs = targets.packCheck(report.reach(), data);
-            if (purpose instanceof Purpose.Rehearsal) {
+            if (purpose instanceof Purpose.Rehearsal(Depth depth) && depth == Depth.FULL) {
+                packs.readAll();
+            } else if (purpose instanceof Purpose.Rehearsal) {
                 packs.readSampleOf(engine.remoteObjects(),
                         report.rebuilt().containers().stream().map(RebuildResult.Container::ref).toList(),
                         clock.instant());

@@ -24,13 +24,15 @@ import io.spillway.admin.PlanAnswer;
 import io.spillway.admin.call.TargetCalls;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.cluster.api.name.FileSystemId;
+import io.spillway.cluster.api.verdict.Depth;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Every typed call names a route that exists, with its response type and its field names. */
 class AdminCallsTest {
-    private static final Map<Class<?>, Object> SAMPLES = Map.of(String.class, "name.1", long.class,
+    private static final Map<Class<?>, Object> SAMPLES = Map.of(Depth.class, Depth.FULL, String.class, "name.1",
+            long.class,
             1L, int.class, 1, boolean.class, true, List.class, List.of(), Map.class, Map.of(), Instant.class,
             Instant.EPOCH, FileSystemId.class, new FileSystemId("machine", 1, false));
 

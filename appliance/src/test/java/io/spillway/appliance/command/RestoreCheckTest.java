@@ -97,7 +97,7 @@ class RestoreCheckTest extends DisasterScenario {
     @Test
     void aRehearsalReadsThePacksAndIssuesNoReceiptForARottenOne() throws Exception {
         node.close();
-        var sound = answer(restore("cold", "--rehearse"));
+        var sound = answer(restore("cold", "--rehearse", "--depth", "full"));
         assertThat(sound.assessment().holds()).isTrue();
         assertThat(sound.receipt()).isNotNull();
         Path pack = files("cold", ".pack").getFirst();

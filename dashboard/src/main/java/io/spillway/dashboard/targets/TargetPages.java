@@ -36,6 +36,7 @@ import io.spillway.admin.TargetAuditAnswer;
 import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.TargetCalls;
 import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.verdict.Depth;
 import io.spillway.dashboard.PageAccess;
 import io.spillway.dashboard.Places;
 import io.spillway.dashboard.Visit;
@@ -155,7 +156,7 @@ public class TargetPages {
     @Post("/{name}/audit")
     HttpResponse<String> audit(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        TargetAuditAnswer begun = PageAccess.currentVisit(request).call(TargetCalls.startAudit(name));
+        TargetAuditAnswer begun = PageAccess.currentVisit(request).call(TargetCalls.startAudit(name, Depth.SAMPLE));
         return Visit.renderHtml(out -> JteauditGenerated.render(out, null, name, begun));
     }
 

@@ -22,6 +22,7 @@ import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal;
+import io.spillway.cluster.api.verdict.Depth;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.registry.SyncRecord;
@@ -43,6 +44,7 @@ final class DrillTurn {
 
     private final SiteContext site;
     private final ContainerEntry bucket;
+    private final boolean readsAll;
     private final Instant deadline;
     private final List<String> problems = new ArrayList<>();
     private Cursor reached = Cursor.START;
@@ -68,7 +70,8 @@ final class DrillTurn {
     /** @param splitsObject whether an object was read only in part */
     record Result(long read, long bytes, boolean splitsObject, List<String> problems) {}
 
-    DrillTurn(SiteContext site, ContainerEntry bucket, Instant deadline) {
+    DrillTurn(SiteContext site, ContainerEntry bucket, Depth depth, Instant deadline) {
+        this.readsAll = depth == Depth.FULL;
         this.site = site;
         this.bucket = bucket;
         this.deadline = deadline;
@@ -88,7 +91,9 @@ final class DrillTurn {
         SyncRecord record = new SyncRecord(site.directory(), site.namespace());
         String row = CURSOR_PREFIX + bucket.ref().value();
         boolean stored = site.directory().levels().current().isAtLeast(FormatLevel.V27);
-        Cursor start = stored ? record.find(row).map(Cursor::parse).orElse(Cursor.START) : randomStart();
+        Cursor start = readsAll
+                ? Cursor.START
+                : stored ? record.find(row).map(Cursor::parse).orElse(Cursor.START) : randomStart();
         reached = start;
         if (start.offset > 0) {
             site.directory().findCurrentVersion(bucket.ref(), new ObjectKey(start.key))
@@ -129,14 +134,14 @@ final class DrillTurn {
     }
 
     private boolean isSpent() {
-        return problems.size() >= MAX_PROBLEMS || bytes >= MAX_BYTES || visited >= MAX_OBJECTS
-                || (visited >= MIN_OBJECTS && site.clock().instant().isAfter(deadline));
+        return problems.size() >= MAX_PROBLEMS || (!readsAll && (bytes >= MAX_BYTES || visited >= MAX_OBJECTS
+                || (visited >= MIN_OBJECTS && site.clock().instant().isAfter(deadline))));
     }
 
     /** Reads a version from an offset, as far as the budget goes. */
     private void verify(ObjectVersion version, long offset) {
         long size = version.head().storedSize();
-        ByteRange range = new ByteRange(offset, Math.clamp(size - offset, 0, MAX_BYTES - bytes));
+        ByteRange range = new ByteRange(offset, Math.clamp(size - offset, 0, readsAll ? size : MAX_BYTES - bytes));
         visited++;
         reached = new Cursor(version.key().value(), 0);
         if (Envelope.of(version.head().attributes()).flatMap(Envelope::builtInKeyId)

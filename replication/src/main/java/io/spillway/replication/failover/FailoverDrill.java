@@ -16,6 +16,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.api.verdict.Depth;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.Section.Standing;
 import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
@@ -58,15 +59,18 @@ public final class FailoverDrill {
      */
     public Optional<DrillReport> startOrPoll(Message.BeginDrill request, Instant recoveryPoint) {
         CompletableFuture<DrillReport> report = requested.get(request.number(), _ -> CompletableFuture.supplyAsync(
-                () -> request.knownLosses().orElse(false) ? reportKnownLosses(recoveryPoint) : run(recoveryPoint),
+                () -> request.knownLosses().orElse(false)
+                        ? reportLosses(recoveryPoint, request.depth().orElse(Depth.LISTING))
+                        : run(recoveryPoint, request.depth().orElse(Depth.SAMPLE)),
                 threads));
         return report.isDone() ? Optional.of(report.join()) : Optional.empty();
     }
 
-    private DrillReport reportKnownLosses(Instant recoveryPoint) {
+    private DrillReport reportLosses(Instant recoveryPoint, Depth depth) {
         Instant begun = siteContext.clock().instant();
-        List<BucketDrill> buckets = containers().stream().map(bucket -> new BucketDrill(bucket.name().value(),
-                /* tried= */ false, 0, 0, siteContext.findLost(bucket).stream().toList(), Optional.empty())).toList();
+        List<ContainerEntry> containers = containers();
+        List<BucketDrill> buckets = containers.stream().map(bucket -> readBucket(bucket, depth, containers.size(),
+                /* tried= */ false, siteContext.findLost(bucket).stream().toList())).toList();
         return new DrillReport(begun, recoveryPoint, Duration.between(begun, siteContext.clock().instant()), 0, buckets,
                 Optional.empty(), Optional.empty());
     }
@@ -75,11 +79,11 @@ public final class FailoverDrill {
         return siteContext.accounts().stream().flatMap(account -> directory.containersOf(account).stream()).toList();
     }
 
-    public DrillReport run(Instant recoveryPoint) {
+    public DrillReport run(Instant recoveryPoint, Depth depth) {
         Instant begun = siteContext.clock().instant();
         List<ContainerEntry> containers = containers();
         List<BucketDrill> buckets = containers.stream()
-                .map(bucket -> drillBucket(bucket, READING_TIME.dividedBy(containers.size())))
+                .map(bucket -> drillBucket(bucket, depth, containers.size()))
                 .sorted(Comparator.comparing(BucketDrill::name)).toList();
         try {
             DrillTurn.retainCursorsOf(siteContext, containers);
@@ -97,13 +101,10 @@ public final class FailoverDrill {
                         .map(bucket -> bucket.name().value()).toList()));
     }
 
-    private BucketDrill drillBucket(ContainerEntry container, Duration readingTime) {
+    private BucketDrill drillBucket(ContainerEntry container, Depth depth, int buckets) {
         DirectoryStream stream = directory.stream();
         List<String> problems = new ArrayList<>();
         boolean takesWrites = false;
-        long read = 0;
-        long bytes = 0;
-        long objects = 0;
         try {
             Standing standing = stream.replicationState(container.ref());
             if (!standing.whole() && !stream.isWriting(container.ref())) {
@@ -121,11 +122,6 @@ public final class FailoverDrill {
             if (takesWrites) {
                 stream.rehearseFailover(container.ref());
             }
-            var turn = new DrillTurn(siteContext, container, siteContext.clock().instant().plus(readingTime)).read();
-            problems.addAll(turn.problems());
-            read = turn.read();
-            bytes = turn.bytes();
-            objects = Math.max(directory.usage(container.ref()).objects(), turn.splitsObject() ? read + 1 : 0);
             if (problems.isEmpty()) {
                 siteContext.targets().findUnreadable(
                         new Candidates.ContainerEntry(container.ref(), container.account(), container.name()))
@@ -134,6 +130,25 @@ public final class FailoverDrill {
         } catch (ObjectStoreException | IOException e) {
             problems.add(String.valueOf(e.getMessage()));
         }
-        return new BucketDrill(container.name().value(), takesWrites, read, bytes, problems, Optional.of(objects));
+        return readBucket(container, depth, buckets, takesWrites, problems);
+    }
+
+    /** @param found the problems that other checks of the bucket have found */
+    private BucketDrill readBucket(ContainerEntry bucket, Depth depth, int buckets, boolean tried, List<String> found) {
+        String name = bucket.name().value();
+        if (depth == Depth.LISTING) {
+            return new BucketDrill(name, tried, 0, 0, found, Optional.empty());
+        }
+        List<String> problems = new ArrayList<>(found);
+        try {
+            var turn = new DrillTurn(siteContext, bucket, depth,
+                    siteContext.clock().instant().plus(READING_TIME.dividedBy(buckets))).read();
+            problems.addAll(turn.problems());
+            return new BucketDrill(name, tried, turn.read(), turn.bytes(), problems, Optional.of(
+                    Math.max(directory.usage(bucket.ref()).objects(), turn.splitsObject() ? turn.read() + 1 : 0)));
+        } catch (ObjectStoreException e) {
+            problems.add(String.valueOf(e.getMessage()));
+            return new BucketDrill(name, tried, 0, 0, problems.stream().distinct().toList(), Optional.of(0L));
+        }
     }
 }

@@ -19,6 +19,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.transition.SiteReplicaVerifier.Copy;
+import io.spillway.cluster.api.verdict.Depth;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.DivergentChange;
 import io.spillway.cluster.directory.Metachunk;
@@ -359,8 +360,10 @@ public sealed interface Message {
      *
      * @param knownLosses present if only the objects known to be lost are wanted. An earlier release runs a whole drill,
      *     which names them too.
+     * @param depth how much data to read; by default none with {@code knownLosses}, and otherwise a sample. Releases
+     *        below format level 27 ignore it.
      */
-    record BeginDrill(long number, Optional<Boolean> knownLosses) implements SiteRequest {}
+    record BeginDrill(long number, Optional<Boolean> knownLosses, Optional<Depth> depth) implements SiteRequest {}
 
     /**
      * The response to {@link BeginDrill}.

@@ -27,10 +27,12 @@ import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.ApplianceOptions;
 import io.spillway.cli.common.Confirmation;
 import io.spillway.cli.common.ConsoleCommand;
+import io.spillway.cli.common.DepthOption;
 import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.text.Paragraph;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cluster.api.name.Shell;
+import io.spillway.cluster.api.verdict.Depth;
 import io.spillway.cluster.api.verdict.SiteClaims;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -351,20 +353,22 @@ public final class SiteCommand extends ConsoleCommand {
 
     @Command(name = "verify", description = {
             "Compares the two sites, version by version, and prints a verification report. Writes continue.",
-            "Compares metadata and stored checksums, and resends what differs. To read a sample of the data,"
-                    + " use \"spillway site drill\". The exit code is 4 if the sites still differ, or if a bucket"
+            "Compares metadata and stored checksums, and resends what differs. To read data at the secondary too,"
+                    + " add --depth. The exit code is 4 if the sites still differ, or if a bucket"
                     + " is neither replicated nor excluded."},
             footer = {
                     "%nExample:", "  spillway site verify --json > report.json"})
-    int verify(@Mixin AcceptedLosses losses, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
+    int verify(@Mixin DepthOption depthOption, @Mixin AcceptedLosses losses, @Mixin ApplianceOptions appliance,
+            @Mixin AnswerOptions answer)
             throws Exception {
         List<String> accepted = losses.of(SiteClaims.IN_SYNC);
+        Depth depth = depthOption.atLeast(Depth.LISTING);
         try (AdminClient client = appliance.connect()) {
-            String compared = client.json(SiteCalls.verify(accepted));
+            String compared = client.json(SiteCalls.verify(accepted, depth));
             ProofAnswer proof = AdminClient.read(compared, ProofAnswer.class);
             SiteAnswer site = client.call(SiteCalls.status());
             answer.print(compared, () -> format(proof) + formatExcluded(site) + formatProblem(site));
-            return answer.conclude(SiteClaims.IN_SYNC, proof.assessment());
+            return answer.conclude(SiteClaims.ofVerification(depth), proof.assessment());
         }
     }
 
@@ -384,11 +388,13 @@ public final class SiteCommand extends ConsoleCommand {
                     + " Replication continues. The exit code is 4 if anything would be missing or would not work."},
             footer = {
                     "%nExample:", "  spillway site drill --json > drill.json"})
-    int drill(@Mixin AcceptedLosses losses, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
+    int drill(@Mixin DepthOption depthOption, @Mixin AcceptedLosses losses, @Mixin ApplianceOptions appliance,
+            @Mixin AnswerOptions answer)
             throws Exception {
         List<String> accepted = losses.of(SiteClaims.FAILOVER_READY);
+        Depth depth = depthOption.atLeast(Depth.SAMPLE);
         try (AdminClient client = appliance.connect()) {
-            String drilled = client.json(SiteCalls.drill(accepted));
+            String drilled = client.json(SiteCalls.drill(accepted, depth));
             DrillAnswer drill = AdminClient.read(drilled, DrillAnswer.class);
             SiteAnswer site = client.call(SiteCalls.status());
             answer.print(drilled, () -> format(drill) + formatExcluded(site));

@@ -12,13 +12,16 @@ import io.spillway.admin.TargetAuditAnswer.Stray;
 import io.spillway.admin.WorkState;
 import io.spillway.admin.call.TargetCalls;
 import io.spillway.cli.common.ClientCommand;
+import io.spillway.cli.common.DepthOption;
 import io.spillway.cli.common.Waiting;
 import io.spillway.cli.text.Paragraph;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.verdict.AuditClaims;
+import io.spillway.cluster.api.verdict.Depth;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "audit", description = {
@@ -37,10 +40,14 @@ public final class TargetAuditCommand extends ClientCommand {
     @Parameters(paramLabel = "NAME", description = "The target.")
     private String target = "";
 
+    @Mixin
+    private DepthOption depthOption = new DepthOption();
+
     @Override
     public Integer call() throws Exception {
+        Depth depth = depthOption.atLeast(Depth.SAMPLE);
         try (AdminClient client = appliance.connect()) {
-            TargetAuditAnswer begun = client.call(TargetCalls.startAudit(target));
+            TargetAuditAnswer begun = client.call(TargetCalls.startAudit(target, depth));
             TargetAuditAnswer audit = Waiting.until(now -> now.state() != WorkState.RUNNING,
                     System.nanoTime() + TIMEOUT.toNanos(), begun, () -> find(client, begun),
                     now -> "%,d objects checked, %s read so far".formatted(now.objects(),

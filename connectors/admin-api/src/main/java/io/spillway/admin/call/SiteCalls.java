@@ -12,6 +12,7 @@ import io.spillway.admin.SiteAnswer.EndingAnswer;
 import io.spillway.admin.SiteAnswer.ProofAnswer;
 import io.spillway.admin.SiteAnswer.SiteSettingsAnswer;
 import io.spillway.admin.SiteHistoryAnswer;
+import io.spillway.cluster.api.verdict.Depth;
 
 /** The calls for site replication and failover. */
 public final class SiteCalls {
@@ -93,8 +94,9 @@ public final class SiteCalls {
         return call.with(all);
     }
 
-    public static Call<ProofAnswer> verify(List<String> accepted) {
-        return accepting(Call.post(ProofAnswer.class, "/v1/site/proofs"), Map.of(), accepted);
+    public static Call<ProofAnswer> verify(List<String> accepted, Depth depth) {
+        return accepting(Call.post(ProofAnswer.class, "/v1/site/proofs"),
+                depth == Depth.LISTING ? Map.of() : Map.of("depth", depth.label()), accepted);
     }
 
     public static Call<ProofAnswer> failBack(List<String> accepted) {
@@ -105,8 +107,9 @@ public final class SiteCalls {
         return Call.get(SiteHistoryAnswer.class, "/v1/site/history");
     }
 
-    public static Call<DrillAnswer> drill(List<String> accepted) {
-        return accepting(Call.post(DrillAnswer.class, "/v1/site/drills"), Map.of(), accepted);
+    public static Call<DrillAnswer> drill(List<String> accepted, Depth depth) {
+        return accepting(Call.post(DrillAnswer.class, "/v1/site/drills"),
+                depth == Depth.SAMPLE ? Map.of() : Map.of("depth", depth.label()), accepted);
     }
 
     public static Call<Void> remove(List<String> accepted) {

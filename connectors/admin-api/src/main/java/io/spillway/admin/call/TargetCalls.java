@@ -14,6 +14,7 @@ import io.spillway.admin.RetentionGapAnswer;
 import io.spillway.admin.TargetAnswer;
 import io.spillway.admin.TargetAuditAnswer;
 import io.spillway.admin.TargetGarbage;
+import io.spillway.cluster.api.verdict.Depth;
 
 /** The calls for targets, and their probes, audits, backups and evacuations. */
 public final class TargetCalls {
@@ -84,8 +85,9 @@ public final class TargetCalls {
         return Call.get(TargetAuditAnswer[].class, "/v1/target-audits");
     }
 
-    public static Call<TargetAuditAnswer> startAudit(String target) {
-        return Call.post(TargetAuditAnswer.class, "/v1/target-audits").with(Map.of("target", target));
+    public static Call<TargetAuditAnswer> startAudit(String target, Depth depth) {
+        return Call.post(TargetAuditAnswer.class, "/v1/target-audits").with(
+                depth == Depth.SAMPLE ? Map.of("target", target) : Map.of("target", target, "depth", depth.label()));
     }
 
     /** @param query may name a {@code target} and a {@code bucket} */

@@ -64,8 +64,8 @@ record AuditAssessor(AuditSettings settings, AuditState state, AuditReport repor
         long skipped = due - covered - report.count(Figure.COLD);
         if (skipped > 0 && (state.wasRequested() || skipped == due)) {
             return new Result.Unknown(("the budget cut the audit short, and %,d of %s went unread. The next audit"
-                    + " continues with them. To read all at once, allow %s in tier.audit-bytes, and three requests"
-                    + " for each pack on top of the listings in tier.audit-requests")
+                    + " continues with them. To read all at once, add --depth full, or allow %s in tier.audit-bytes, and"
+                    + " three requests for each pack on top of the listings in tier.audit-requests")
                     .formatted(skipped, Plural.count(due, "pack"), new DataSize(report.count(Figure.BYTES))));
         }
         // In an archive class, the digest is all that an audit can verify.

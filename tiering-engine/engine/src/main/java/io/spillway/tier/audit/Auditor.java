@@ -30,6 +30,7 @@ import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.cluster.api.verdict.Assessment;
 import io.spillway.cluster.api.verdict.AuditClaims;
+import io.spillway.cluster.api.verdict.Depth;
 import io.spillway.tier.audit.AuditReport.FaultSummary;
 import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.backup.BackupCheck;
@@ -50,6 +51,7 @@ public final class Auditor {
     private final Duration longestUpload;
     private final Map<String, AuditState> states = new ConcurrentHashMap<>();
     private final Set<String> requestedTargets = ConcurrentHashMap.newKeySet();
+    private final Map<String, Depth> requestedDepths = new ConcurrentHashMap<>();
     private final AuditJobs jobs;
     private final AuditAlarms alarms;
     private final ReadFindings reads;
@@ -78,10 +80,16 @@ public final class Auditor {
      * @return its status; empty if the target does not exist
      */
     public Optional<AuditReport> requestAudit(String target) throws ObjectStoreException {
+        return requestAudit(target, Depth.SAMPLE);
+    }
+
+    /** Requests an audit. After a restart a full one continues within the budget, and its verdict says so. */
+    public Optional<AuditReport> requestAudit(String target, Depth depth) throws ObjectStoreException {
         // Each target of a pair has an audit of its own.
         Optional<Target> found = ports.targets().find(target).filter(one -> one.pair().isEmpty());
         if (found.isPresent()) {
             AuditState state = state(found.get());
+            requestedDepths.put(target, depth);
             // A running listing-only pass finishes first, because it has no verification plan that an audit could
             // continue.
             if (requestedTargets.add(target) && (state.isFinished() || !state.isListingOnly())) {
@@ -391,7 +399,11 @@ public final class Auditor {
             return Optional.of("target " + target.name() + " is paused");
         }
         try {
-            new TargetAudit(ports, target, state, settings, longestUpload, () -> saveState(target, state), interrupted)
+            Depth depth = state.isRequested()
+                    ? requestedDepths.getOrDefault(target.name(), Depth.SAMPLE)
+                    : Depth.SAMPLE;
+            new TargetAudit(ports, target, state, settings, depth, longestUpload, () -> saveState(target, state),
+                    interrupted)
                     .run();
             ports.breaker().recordResponse(target);
             if (state.isRequested()) {

@@ -39,6 +39,7 @@ import io.spillway.cluster.api.transition.RemoteObjects.Proof;
 import io.spillway.cluster.api.transition.TransitionState.Committed;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.api.transition.Transitions.Advance;
+import io.spillway.cluster.api.verdict.Depth;
 import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.audit.ReferenceSorter.Reference;
 import io.spillway.tier.backup.BackupKeys;
@@ -81,8 +82,8 @@ final class TargetAudit {
     private final AuditState state;
     private final AuditBudget budget;
     private final AuditVerifier verifier;
-    /** Present for a folder, where reading is free, so that each audit reads everything. */
-    private final Optional<AuditVerifier> folderVerifier;
+    /** Present if the audit reads everything: on request, or in a folder, where reading is free. */
+    private final Optional<AuditVerifier> unmeteredVerifier;
     /** Objects newer than this may be uploads in progress, and are not counted as orphans. */
     private final Instant orphanCutoff;
     private final Map<ContainerRef, List<Note>> pendingResults = new HashMap<>();
@@ -110,7 +111,8 @@ final class TargetAudit {
     }
 
     /** @param longestUpload the minimum age of an orphan */
-    TargetAudit(AuditPorts ports, Target target, AuditState state, AuditSettings settings, Duration longestUpload,
+    TargetAudit(AuditPorts ports, Target target, AuditState state, AuditSettings settings, Depth depth,
+            Duration longestUpload,
             Checkpoint checkpoint, BooleanSupplier stopped) throws CloudException {
         this.ports = ports;
         this.target = target;
@@ -121,9 +123,10 @@ final class TargetAudit {
         Consumer<StoredObject> noteLock = stored -> stored.lockedUntil().filter(erased::isBefore)
                 .filter(_ -> !state.isListingOnly()).ifPresent(_ -> state.add(Figure.LOCKED, stored.key().value()));
         this.verifier = new AuditVerifier(target, budget, ports, noteLock);
-        this.folderVerifier = target.store().identity().isFolder() && verifier.statReadsAllBytes()
-                ? Optional.of(new AuditVerifier(target, budget.unmetered(), ports, noteLock))
-                : Optional.empty();
+        this.unmeteredVerifier = depth == Depth.FULL
+                || (target.store().identity().isFolder() && verifier.statReadsAllBytes())
+                        ? Optional.of(new AuditVerifier(target, budget.unmetered(), ports, noteLock))
+                        : Optional.empty();
         this.orphanCutoff = now().minus(longestUpload);
         this.checkpoint = checkpoint;
         this.stopped = stopped;
@@ -141,7 +144,7 @@ final class TargetAudit {
         // A resumed audit does not see every referenced key, so it cancels no uploads.
         Map<CloudKey, List<UploadId>> uploads = state.cursor().isEmpty() ? listStaleUploads() : new HashMap<>();
         try (TargetReferences known = TargetReferences.scan(ports, target, state, ports.scratch())) {
-            if (!state.isListingOnly() && folderVerifier.isEmpty()) {
+            if (!state.isListingOnly() && unmeteredVerifier.isEmpty()) {
                 planVerifications(known);
             }
             try {
@@ -311,8 +314,8 @@ final class TargetAudit {
             Grade light = archived || held.doubtful() ? Grade.SAMPLE : Grade.DIGEST;
             return verify(verifier, reference, held, inTurn && !archived ? Grade.WHOLE : light, !archived);
         }
-        if (folderVerifier.isPresent() && !state.isListingOnly()) {
-            return verify(folderVerifier.get(), reference, held, Grade.WHOLE, true);
+        if (unmeteredVerifier.isPresent() && !state.isListingOnly()) {
+            return verify(unmeteredVerifier.get(), reference, held, Grade.WHOLE, true);
         }
         if (inTurn) {
             return verify(verifier, reference, held, Grade.WHOLE, true);

@@ -43,6 +43,7 @@ import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.cluster.api.transition.RemoteObjects.Version;
 import io.spillway.cluster.api.verdict.AuditClaims;
 import io.spillway.cluster.api.verdict.Check;
+import io.spillway.cluster.api.verdict.Depth;
 import io.spillway.tier.audit.AuditReport;
 import io.spillway.tier.audit.AuditReport.FaultSummary;
 import io.spillway.tier.audit.AuditReport.Figure;
@@ -586,6 +587,21 @@ class TargetAuditTest extends EngineScenario {
         restart(setup);
         assertThat(unmet(report())).containsExactly(AuditClaims.READ);
         assertThat(unmet(audit())).contains(AuditClaims.INTACT);
+    }
+
+    @Test
+    void aFullAuditReadsEverythingWhateverTheBudget() throws Exception {
+        readsAgain = false;
+        node.put("other", OTHER);
+        release();
+        restart(setup.withAudit(new AuditSettings(Duration.ofDays(30), 1000, 1)));
+
+        node.engine().auditor().requestAudit(report().target(), Depth.FULL).orElseThrow();
+        node.engine().auditor().runDueAudits();
+
+        assertThat(unmet(report())).isEmpty();
+        assertThat(report().count(Figure.WHOLE)).isEqualTo(packs().size());
+        assertThat(unmet(audit())).as("the next audit keeps to the budget").containsExactly(AuditClaims.READ);
     }
 
     @Test

@@ -74,6 +74,10 @@ public final class PackCheck {
         this.scratch = scratch;
     }
 
+    public void readAll() {
+        turn = Optional.of(new DailyTurn(1, 0));
+    }
+
     /** Makes the check read all packs of these buckets, or today's share if they are large. */
     public void readSampleOf(RemoteObjects objects, List<ContainerRef> buckets, Instant now) {
         long bytes = 0;

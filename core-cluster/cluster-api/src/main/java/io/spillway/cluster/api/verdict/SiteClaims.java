@@ -27,6 +27,11 @@ public final class SiteClaims {
     public static final Claim IN_SYNC = Claim.of("sites-in-sync", "the sites are in sync",
             "the sites are not known to be in sync", ANY_BUCKET, ALL_BUCKETS, BUCKETS_ARRIVE, SAME_VERSIONS, NONE_LOST);
 
+    public static final Claim IN_SYNC_AND_READ = Claim.of("sites-in-sync-and-read",
+            "the sites are in sync, and the secondary's data is readable",
+            "the sites are not known to be in sync", ANY_BUCKET, ALL_BUCKETS, BUCKETS_ARRIVE, SAME_VERSIONS, NONE_LOST,
+            OBJECTS_READ);
+
     public static final Check PRIMARY = Check.of("primary", "this site is the primary", Kind.ESSENTIAL);
     public static final Check FIRST_COPY = Check.of("first-copy", "the first copy of every bucket is complete",
             Kind.ACCEPTABLE);
@@ -70,4 +75,8 @@ public final class SiteClaims {
             KEY_GONE_FROM_TARGETS, KEY_GONE_FROM_PEER);
 
     private SiteClaims() {}
+
+    public static Claim ofVerification(Depth depth) {
+        return depth == Depth.LISTING ? IN_SYNC : IN_SYNC_AND_READ;
+    }
 }
