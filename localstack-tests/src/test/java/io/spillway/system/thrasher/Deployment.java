@@ -329,7 +329,7 @@ final class Deployment {
 
     /** Earlier releases replicate no targets and policies, and restore nothing of a former owner. */
     boolean hasLevel25() throws Exception {
-        return primary.json(Site.DEFAULT, "upgrade status").get("level").asInt() >= 25;
+        return primary.formatLevel() >= 25;
     }
 
     /** One way, to the S3 target and to the other site. */

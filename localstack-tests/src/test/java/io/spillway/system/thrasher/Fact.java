@@ -57,6 +57,19 @@ final class Fact {
         return !history.getLast().at().isBefore(point);
     }
 
+    /** Whether its present value was also the acknowledged one at some time in an interval. */
+    boolean hadValueBetween(Instant from, Instant to) {
+        for (Acknowledged earlier : history.reversed()) {
+            if (!earlier.at().isAfter(to) && earlier.value().equals(value())) {
+                return true;
+            }
+            if (earlier.at().isBefore(from)) {
+                return false;
+            }
+        }
+        return false;
+    }
+
     /** The next read may return the value at this recovery point, or any later one. */
     void mayRollBackTo(Instant point) {
         for (Acknowledged earlier : history.reversed()) {

@@ -39,6 +39,7 @@ final class ModelBucket {
     final Map<String, Fact> settings = new TreeMap<>();
     /** By key, or by key and version as in a URL. */
     final Map<String, Fact> objects = new TreeMap<>();
+    final WriteOrder order = new WriteOrder();
     /** The only site that has it, if it is not replicated. */
     Optional<Site> home = Optional.empty();
     /** The start of its last acknowledged backup. */
@@ -119,6 +120,10 @@ final class ModelBucket {
     }
 
     void put(Site site, String key, byte[] body, Upload upload) throws Exception {
+        order.record(() -> upload(site, key, body, upload));
+    }
+
+    private void upload(Site site, String key, byte[] body, Upload upload) throws Exception {
         Map<String, String> headers = new HashMap<>(Map.of(NOTE, "n" + body.length, "x-amz-tagging", "a=b&c=d"));
         if (has("object-lock")) {
             headers.putAll(Map.of(LOCK, "GOVERNANCE", "x-amz-object-lock-retain-until-date",
@@ -195,9 +200,11 @@ final class ModelBucket {
 
     /** @param key with or without a version; a version must not be the current one */
     void delete(Site site, String key) throws Exception {
-        tenant.client.change(site, "DELETE", path(key), new byte[0],
-                has("object-lock") ? Map.of("x-amz-bypass-governance-retention", "true") : Map.of());
-        Optional.ofNullable(objects.get(key)).ifPresent(fact -> fact.acknowledge(Fact.ABSENT));
+        order.record(() -> {
+            tenant.client.change(site, "DELETE", path(key), new byte[0],
+                    has("object-lock") ? Map.of("x-amz-bypass-governance-retention", "true") : Map.of());
+            Optional.ofNullable(objects.get(key)).ifPresent(fact -> fact.acknowledge(Fact.ABSENT));
+        });
     }
 
     @Override

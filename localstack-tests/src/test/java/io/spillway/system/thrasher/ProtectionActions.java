@@ -127,7 +127,7 @@ final class ProtectionActions {
         if (on.random.nextBoolean()) {
             OperatorActions.tier(on, bucket);
         }
-        if (on.primary.json(Site.DEFAULT, "upgrade status").get("level").asInt() >= 27) {
+        if (on.primary.formatLevel() >= 27) {
             before.checkExport(on);
         }
         if (on.hidesFaults() && !bucket.has("encryption")) {

@@ -35,6 +35,11 @@ final class Restores {
                     .findFirst();
         }
 
+        /** Whether the bucket stops at a recovery point, so that even tiered writes may be set aside. */
+        boolean hasRecoveryPoint(ModelBucket bucket) {
+            return of(bucket).filter(entry -> entry.hasNonNull("recoveryPoint")).isPresent();
+        }
+
         boolean names(String loss) {
             return json.path("problems").toString().contains(loss);
         }
@@ -100,7 +105,10 @@ final class Restores {
         for (ModelBucket bucket : on.model.buckets) {
             long tiered = bucket.facts().filter(fact -> fact.tiered).count();
             long certain = bucket.keys().stream().map(bucket.objects::get)
-                    .filter(fact -> fact.tiered || !fact.changedSince(bucket.backedUp)).count();
+                    .filter(fact -> report.hasRecoveryPoint(bucket)
+                            ? !fact.changedSince(bucket.protectedUntil)
+                            : fact.tiered || !fact.changedSince(bucket.backedUp))
+                    .count();
             Optional<JsonNode> entry = report.of(bucket);
             if (entry.isEmpty() && certain > 0 && !(isOfAnotherSite(on, bucket) && report.names(bucket.name))) {
                 found.add("omits bucket %s, which has a backup and %d tiered objects".formatted(bucket, tiered));
@@ -141,6 +149,7 @@ final class Restores {
         for (Site site : on.sites()) {
             site.close();
         }
+        Instant loss = Instant.now();
         Site lost = on.primary;
         Site restored = on.newSite(on.build);
         Site.Node node = restored.newNode();
@@ -157,6 +166,8 @@ final class Restores {
         on.note(report.json().toString());
         List<ModelBucket> withoutBackup = on.atPrimary()
                 .filter(bucket -> report.of(bucket).isEmpty() && report.names(bucket.name)).toList();
+        List<LaterWrites> ordered = on.model.buckets.stream().filter(report::hasRecoveryPoint).map(LaterWrites::new)
+                .toList();
         rollBack(on, report, restored, survivors);
         on.primary = restored;
         on.pairing = Optional.empty();
@@ -175,6 +186,9 @@ final class Restores {
             violations.addAll(unfenced(on, lost));
         }
         Thrasher.require(violations);
+        for (LaterWrites bucket : ordered) {
+            bucket.checkAndResolve(on, loss);
+        }
         on.model.discardLost(restored);
         on.secure();
     }
@@ -197,8 +211,8 @@ final class Restores {
             Instant point = report.of(bucket).map(entry -> report.point(entry.path("asOf"), backedUp)).orElse(settings);
             bucket.facts().filter(fact -> !fact.tiered).forEach(fact -> fact.mayRollBackTo(point));
             if (on.protects()) {
-                // A key whose last write did not arrive falls back, but not past the recovery point.
-                bucket.objects.values().stream().filter(fact -> !fact.tiered)
+                // The bucket, or a key whose last write did not arrive, falls back, but not past the recovery point.
+                bucket.objects.values().stream().filter(fact -> !fact.tiered || report.hasRecoveryPoint(bucket))
                         .forEach(fact -> fact.mayRollBackTo(bucket.protectedUntil));
             }
             bucket.home = bucket.home.map(_ -> restored);

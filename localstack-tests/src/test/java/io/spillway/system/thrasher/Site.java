@@ -203,6 +203,10 @@ final class Site implements AutoCloseable {
                 }).out();
     }
 
+    int formatLevel() throws Exception {
+        return json(DEFAULT, "upgrade status").get("level").asInt();
+    }
+
     JsonNode json(String namespace, String words, Object... more) throws Exception {
         return JSON.readTree(run(namespace, words, Stream.concat(Stream.of(more), Stream.of("--json")).toArray()));
     }

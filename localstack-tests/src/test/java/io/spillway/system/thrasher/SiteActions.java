@@ -141,6 +141,7 @@ final class SiteActions {
         ClientActions.work(on);
         on.primary.close();
         link.cut = false;
+        Instant loss = Instant.now();
         Map<Fact, String> acknowledged = on.model.replicatedFacts()
                 .collect(Collectors.toMap(fact -> fact, Fact::value));
         for (String namespace : on.namespaces) {
@@ -153,7 +154,18 @@ final class SiteActions {
         }
         promote(on, "site promote --lost --yes --accept first-copy,settings");
         on.check(fact -> fact.changedSince(on.model.replicated));
+        for (ModelBucket bucket : on.model.buckets) {
+            if (bucket.home.isEmpty() && isOrdered(on, bucket)) {
+                Thrasher.require(bucket.order.judge(bucket.objects.values(), loss).stream().toList());
+            }
+        }
         return acknowledged;
+    }
+
+    /** An initial sync goes by key, and only a shredded bucket is ever let off the order. */
+    private static boolean isOrdered(Deployment on, ModelBucket bucket) throws Exception {
+        return on.primary.formatLevel() >= 27 && !on.model.shredded.contains(bucket.toString())
+                && !isPartial(on, bucket);
     }
 
     private static void loseSite(Deployment on) throws Exception {
