@@ -12,6 +12,9 @@
 <p><strong>Site ${promotion.site().name()} does not answer.</strong> Last contact: ${Words.formatTimeWithSeconds(promotion.site().heard())}. If it is lost, you can force a failover to this site:</p>
 <ul>
 <li>${promotion.missing()}</li>
+@for(String newer : promotion.site().describeNewerBackups())
+<li>${newer}</li>
+@endfor
 <li>When site ${promotion.site().name()} is back, it becomes the secondary and keeps its divergent writes for you to resolve.</li>
 <li><strong>Clients must no longer reach it.</strong> If it is only cut off from here, it keeps accepting writes (split brain).</li>
 </ul>

@@ -140,7 +140,10 @@ public class SitePages {
     @Post("/promotion")
     HttpResponse<String> showPromotionForm(HttpRequest<?> request) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.currentVisit(request);
-        Promotion promotion = new Promotion(visit.call(SiteCalls.status()), Instant.now());
+        Promotion planned = new Promotion(visit.call(SiteCalls.status()), Instant.now());
+        Promotion promotion = planned.isLost()
+                ? new Promotion(planned.site().withNewerBackups(visit.call(SiteCalls.newerBackups())), planned.now())
+                : planned;
         return Visit.renderHtml(out -> JtepromotionGenerated.render(out, null, visit, promotion));
     }
 

@@ -102,7 +102,7 @@ class HostileNamesTest {
                 new SiteAnswer.BucketAnswer(name, true, 0, 1,
                         List.of(new SiteAnswer.LateAnswer(name, name, name, now)), true, name)),
                 List.of(name), List.of(name), name, 0, List.of(name), List.of(name), List.of(name), List.of(name),
-                null, null, name, name);
+                null, null, name, name, null);
         String sites = page(out -> JtesitesGenerated.render(out, null, VISIT, new SitePages.Sites(site,
                 new SiteAnswer.SiteSettingsAnswer(true, List.of(new SiteAnswer.DifferenceAnswer(name, name, true)),
                         List.of(name), null),

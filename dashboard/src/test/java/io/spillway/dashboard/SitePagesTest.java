@@ -5,6 +5,7 @@ import java.util.List;
 
 import gg.jte.generated.precompiled.JtesitesGenerated;
 import gg.jte.generated.precompiled.part.JtepromotionGenerated;
+import io.spillway.admin.NewerBackupsAnswer;
 import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.SiteHistoryAnswer;
 import io.spillway.admin.StatisticsAnswer;
@@ -32,7 +33,7 @@ class SitePagesTest {
         for (long left : new long[]{0, 3}) {
             SiteAnswer site = new SiteAnswer(SiteAnswer.Role.WRITES, "paris", null, 2, List.of("*"), NOW, NOW,
                     List.of(), List.of(),
-                    List.of(), null, left, List.of(), null, null, null, null, null, null, null);
+                    List.of(), null, left, List.of(), null, null, null, null, null, null, null, null);
             String page = HostileNamesTest.page(out -> JtesitesGenerated.render(out, null, HostileNamesTest.VISIT,
                     new Sites(site, new SiteAnswer.SiteSettingsAnswer(false, List.of(), List.of(), null),
                             new SiteHistoryAnswer(List.of(), List.of(), List.of()),
@@ -52,6 +53,15 @@ class SitePagesTest {
         assertThat(promotionForm(site(NOW, List.of("scratch")))).contains("scratch").doesNotContain("No data is lost");
     }
 
+    @Test
+    void aForcedPromotionSaysThatATargetIsNewer() {
+        var newer = new NewerBackupsAnswer("id",
+                List.of(new NewerBackupsAnswer.NewerBackup("cold", "films", NOW, 72_000L, 16)), List.of());
+
+        assertThat(promotionForm(site(NOW.minusSeconds(60), List.of()).withNewerBackups(newer)))
+                .contains("bucket films is 16 changes and 72 s ahead", "--former-owner id");
+    }
+
     private static String promotionForm(SiteAnswer site) {
         return HostileNamesTest
                 .page(out -> JtepromotionGenerated.render(out, null, HostileNamesTest.VISIT, new Promotion(site, NOW)));
@@ -60,6 +70,6 @@ class SitePagesTest {
     private static SiteAnswer site(Instant heard, List<String> excluded, String... losses) {
         return new SiteAnswer(SiteAnswer.Role.FOLLOWS, "paris", null, 1, List.of("*"), heard, NOW.minusSeconds(61),
                 List.of(), List.of(), List.of(), null, 0, null, excluded, List.of(losses), null, null, null, null,
-                null);
+                null, null);
     }
 }

@@ -22,6 +22,7 @@ import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.AssessmentAnswer;
+import io.spillway.admin.NewerBackupsAnswer;
 import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.SiteAnswer.BucketAnswer;
 import io.spillway.admin.SiteAnswer.DrillAnswer;
@@ -34,8 +35,11 @@ import io.spillway.admin.SiteAnswer.ProvenAnswer;
 import io.spillway.admin.SiteHistoryAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
+import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.verdict.Assessment;
 import io.spillway.cluster.api.verdict.Claim;
 import io.spillway.cluster.api.verdict.Depth;
@@ -50,7 +54,9 @@ import io.spillway.replication.status.PairStatus;
 import io.spillway.replication.status.ReplicationLag;
 import io.spillway.replication.status.ReplicationRules;
 import io.spillway.replication.status.VerificationReport;
+import io.spillway.tier.restore.ClusterBackups;
 import io.spillway.tiering.TierException;
+import io.spillway.tiering.targets.OpenTargets;
 import io.spillway.tiering.targets.TargetRateLimit;
 import org.jspecify.annotations.Nullable;
 
@@ -60,9 +66,16 @@ import org.jspecify.annotations.Nullable;
 public class SiteController {
     private final Optional<SitePairs> sitePairs;
     private final SiteHistory history;
+    private final ClusterNode node;
+    private final OpenTargets targets;
+    private final TargetRecords targetRecords;
 
-    SiteController(Optional<SitePairs> sitePairs, SiteHistory history) {
+    SiteController(Optional<SitePairs> sitePairs, SiteHistory history, ClusterNode node, OpenTargets targets,
+            TargetRecords targetRecords) {
         this.sitePairs = sitePairs;
+        this.node = node;
+        this.targets = targets;
+        this.targetRecords = targetRecords;
         this.history = history;
     }
 
@@ -79,7 +92,7 @@ public class SiteController {
                 .orElse(new SiteAnswer(SiteAnswer.Role.ALONE, null, null, 0, List.of(), null, null, List.of(),
                         List.of(),
                         List.of(), null, 0, List.of(), List.of(), List.of(), List.of(), assessment, List.of(), null,
-                        null));
+                        null, null));
     }
 
     /** Creates an invitation with which another site adds this one as its secondary. */
@@ -230,10 +243,35 @@ public class SiteController {
     /** Promotes this site to primary. The response may take a minute. */
     @Post("/v1/site/promotions")
     @Needs(Role.OPERATOR)
-    SiteAnswer promote(@Body Promotion promotion) throws TierException {
+    SiteAnswer promote(@Body Promotion promotion) throws TierException, InterruptedException {
         List<String> accepted = parseLosses(SiteClaims.PROMOTED, promotion.accept());
-        return statusWith(
-                AssessmentAnswer.of(withPair(pair -> pair.promote(Boolean.TRUE.equals(promotion.lost()), accepted))));
+        boolean lost = Boolean.TRUE.equals(promotion.lost());
+        Optional<NewerBackups> before = lost ? captureSecondary() : Optional.empty();
+        SiteAnswer promoted = statusWith(AssessmentAnswer.of(withPair(pair -> pair.promote(lost, accepted))));
+        // Clients need not wait for the targets.
+        return before.isPresent() ? promoted.withNewerBackups(compare(before.get())) : promoted;
+    }
+
+    /** Lists, at the secondary, the primary's backups that have changes which this site lacks. */
+    @Get("/v1/site/newer-backups")
+    @Needs(Role.VIEWER)
+    NewerBackupsAnswer newerBackups() throws InterruptedException {
+        Optional<NewerBackups> secondary = captureSecondary();
+        return secondary.isPresent() ? compare(secondary.get()) : NewerBackupsAnswer.NONE;
+    }
+
+    private Optional<NewerBackups> captureSecondary() {
+        return pair().flatMap(SitePair::status).filter(status -> status.site().role() == SealedSite.Role.FOLLOWS)
+                .map(status -> NewerBackups.capture(node.directory(), status));
+    }
+
+    private NewerBackupsAnswer compare(NewerBackups secondary) throws InterruptedException {
+        return secondary.compare(
+                targetRecords.list().stream().map(TargetRecord::name).filter(RequestNamespace::contains).toList(),
+                (name, cluster) -> ClusterBackups.list(targets.findReadOnly(name).or(() -> targets.find(name))
+                        .orElseThrow(() -> new IOException("this site cannot open it; see spillway target list"))
+                        .store(), cluster),
+                NewerBackups.TIMEOUT);
     }
 
     private static List<String> parseLosses(Claim claim, @Nullable List<String> names) {
@@ -361,7 +399,7 @@ public class SiteController {
                         .toList(),
                 status.alone(), status.kept(), status.problem().orElse(null), left, status.refused(), status.excluded(),
                 status.losses(), status.peerRootKeys(), assessment, status.rules().unordered(),
-                status.rules().limit().get("bandwidth"), status.rules().limit().get("zone"));
+                status.rules().limit().get("bandwidth"), status.rules().limit().get("zone"), null);
     }
 
     /** @param token the token that the peer must present; generated if omitted */

@@ -22,7 +22,7 @@ class SiteCommandTest {
         return new SiteAnswer(SiteAnswer.Role.WRITES, "cloud", null, 1, List.of("*"), NOW, complete,
                 List.of(new BucketAnswer("photos", true, 0, late, objects, true, null)), List.of(), List.of(), null,
                 left, null,
-                null, null, null, null, null, null, null);
+                null, null, null, null, null, null, null, null);
     }
 
     @Test
@@ -43,7 +43,7 @@ class SiteCommandTest {
     @Test
     void aPeerThatIsCalledPrimaryIsNotMistakenForTheRole() {
         SiteAnswer site = new SiteAnswer(SiteAnswer.Role.WRITES, "primary", null, 2, List.of(), NOW, NOW, List.of(),
-                List.of(), List.of(), null, 0, null, null, null, null, null, null, "5MiB/s", null);
+                List.of(), List.of(), null, 0, null, null, null, null, null, null, "5MiB/s", null, null);
         assertThat(SiteCommand.format(site, 10)).contains("the other site (named \"primary\") is the secondary",
                 "bandwidth limit: 5MiB/s");
     }
@@ -58,7 +58,7 @@ class SiteCommandTest {
     @Test
     void aCopyThatStaysIsNamed() {
         SiteAnswer site = new SiteAnswer(SiteAnswer.Role.WRITES, "cloud", null, 1, List.of("*"), NOW, NOW, List.of(),
-                List.of("own"), List.of("archive"), null, 0, null, null, null, null, null, null, null, null);
+                List.of("own"), List.of("archive"), null, 0, null, null, null, null, null, null, null, null, null);
         assertThat(SiteCommand.format(site, 10)).contains("only this site has: own\n",
                 "no longer replicated; cloud keeps its copy: archive\n");
     }

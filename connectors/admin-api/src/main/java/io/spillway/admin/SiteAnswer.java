@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param unordered the buckets whose later writes may overtake earlier ones; null from earlier releases
  * @param bandwidth the limit for replication, with its time windows
  * @param zone the time zone of those windows; UTC if null
+ * @param newerBackups what the targets have that this site lacks, in the response to a forced promotion
  */
 @Serdeable
 public record SiteAnswer(Role role, @Nullable String name, @Nullable String endpoint, long epoch,
@@ -39,7 +40,8 @@ public record SiteAnswer(Role role, @Nullable String name, @Nullable String endp
         List<String> alone, List<String> kept, @Nullable String problem, long left,
         @Nullable List<String> refused, @Nullable List<String> excluded, @Nullable List<String> losses,
         @Nullable List<String> peerRootKeys, @Nullable AssessmentAnswer assessment,
-        @Nullable List<String> unordered, @Nullable String bandwidth, @Nullable String zone) {
+        @Nullable List<String> unordered, @Nullable String bandwidth, @Nullable String zone,
+        @Nullable NewerBackupsAnswer newerBackups) {
     @Serdeable
     public enum Role {
         /** This site is not paired. */
@@ -54,6 +56,11 @@ public record SiteAnswer(Role role, @Nullable String name, @Nullable String endp
         RESTORED
     }
 
+    public SiteAnswer withNewerBackups(NewerBackupsAnswer newer) {
+        return new SiteAnswer(role, name, endpoint, epoch, patterns, heard, complete, buckets, alone, kept, problem,
+                left, refused, excluded, losses, peerRootKeys, assessment, unordered, bandwidth, zone, newer);
+    }
+
     /** Names the other site in a sentence about roles, where a site that is called primary would be misread. */
     public String describePeer() {
         return "primary".equalsIgnoreCase(name) || "secondary".equalsIgnoreCase(name)
@@ -64,6 +71,11 @@ public record SiteAnswer(Role role, @Nullable String name, @Nullable String endp
     /** Describes the bandwidth limit, if there is one. */
     public Optional<String> describeLimit() {
         return Optional.ofNullable(bandwidth).map(rates -> zone == null ? rates : rates + " (" + zone + ")");
+    }
+
+    /** Returns a sentence for each backup that is newer than this site, if the targets were compared. */
+    public List<String> describeNewerBackups() {
+        return newerBackups == null ? List.of() : newerBackups.describe();
     }
 
     /** Returns a sentence for each thing that the secondary would lack as the primary, apart from the latest writes. */

@@ -1,11 +1,11 @@
 package io.spillway.system.thrasher;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** A bucket that a restore stops at its recovery point, and the writes that it sets aside. */
 final class LaterWrites {
@@ -62,7 +62,8 @@ final class LaterWrites {
 
     private String attempt(Deployment on, String verb) throws Exception {
         return Unavailable.await(verb + " in " + bucket,
-                () -> on.primary.attempt(bucket.tenant.namespace, "bucket later-writes " + verb + " --yes", bucket.name),
+                () -> on.primary.attempt(bucket.tenant.namespace, "bucket later-writes " + verb + " --yes",
+                        bucket.name),
                 command -> command.code() == 0 || command.code() == 4).out().strip();
     }
 

@@ -21,6 +21,7 @@ final class ProtectionActions {
             new Action("await-recovery-point", 8, Deployment::protects, on -> {
                 ClientActions.write(on);
                 awaitRecoveryPoint(on);
+                testRecovery(on);
             }),
             new Action("check-claims", 4, Deployment::hidesFaults, Claims::auditAndCheck),
             new Action("rollback", 8, Deployment::protects, ProtectionActions::rollBack));
@@ -40,6 +41,15 @@ final class ProtectionActions {
                             && Instant.parse(status.get("recoveryPoint").asText()).isAfter(begun));
             bucket.protectedUntil = begun;
             bucket.objects.values().stream().filter(Fact::exists).forEach(fact -> fact.tiered = true);
+        }
+    }
+
+    /** A hidden fault or a shredded account may rightly fail the test. */
+    private static void testRecovery(Deployment on) throws Exception {
+        if (!on.hidesFaults() && on.model.shredded.isEmpty() && on.primary.formatLevel() >= 27) {
+            Deployment.Target target = on.any(on.targetsOf(Site.DEFAULT));
+            on.note("test the recovery from " + target.name());
+            on.primary.run(Site.DEFAULT, "backup test --from", target.name());
         }
     }
 

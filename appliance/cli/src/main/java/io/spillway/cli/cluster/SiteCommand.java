@@ -14,6 +14,8 @@ import java.util.stream.Collectors;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.NewerBackupsAnswer;
 import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.SiteAnswer.BucketAnswer;
 import io.spillway.admin.SiteAnswer.DrillAnswer;
@@ -294,7 +296,9 @@ public final class SiteCommand extends ConsoleCommand {
                                 + now.name() + " are missing here."
                         : "This site has not received everything from site " + now.name()
                                 + " yet; the rest is missing here.")
-                        + " Clients must no longer reach site " + now.name() + "." + TARGET_TAKEOVER_NOTICE);
+                        + " Clients must no longer reach site " + now.name() + "." + TARGET_TAKEOVER_NOTICE
+                        + fetchNewerBackups(client).describe().stream().map(line -> "\n" + line)
+                                .collect(Collectors.joining()));
             } else if (now.name() != null && now.role() != Role.WRITES) {
                 confirm(confirmation, answer, now, "Site " + now.name()
                         + " stops accepting writes, sends its remaining changes, and becomes the secondary."
@@ -302,8 +306,19 @@ public final class SiteCommand extends ConsoleCommand {
             }
             String promoted = client.json(SiteCalls.promote(lost, accepted));
             String warnings = SiteSettingsCommand.targetWarnings(client);
-            answer.print(promoted, () -> "this site is now the primary; send the clients here\n" + warnings);
-            return answer.conclude(SiteClaims.PROMOTED, AdminClient.read(promoted, SiteAnswer.class).assessment());
+            SiteAnswer result = AdminClient.read(promoted, SiteAnswer.class);
+            answer.print(promoted, () -> "this site is now the primary; send the clients here\n" + warnings
+                    + result.describeNewerBackups().stream().map(line -> line + "\n").collect(Collectors.joining()));
+            return answer.conclude(SiteClaims.PROMOTED, result.assessment());
+        }
+    }
+
+    private static NewerBackupsAnswer fetchNewerBackups(AdminClient client) throws UnreachableException {
+        try {
+            return client.call(SiteCalls.newerBackups());
+        } catch (RefusedException _) {
+            // A node of an earlier release lacks the route, and must still be promoted.
+            return NewerBackupsAnswer.NONE;
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.Map;
 
 import io.spillway.admin.Call;
 import io.spillway.admin.LeftBehindAnswer;
+import io.spillway.admin.NewerBackupsAnswer;
 import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.SiteAnswer.DrillAnswer;
 import io.spillway.admin.SiteAnswer.EndingAnswer;
@@ -80,6 +81,10 @@ public final class SiteCalls {
 
     public static Call<SiteAnswer> setEndpoint(String endpoint) {
         return Call.post(SiteAnswer.class, "/v1/site/endpoint").with(Map.of("endpoint", endpoint));
+    }
+
+    public static Call<NewerBackupsAnswer> newerBackups() {
+        return Call.get(NewerBackupsAnswer.class, "/v1/site/newer-backups");
     }
 
     public static Call<SiteAnswer> promote(boolean lost, List<String> accepted) {
