@@ -26,7 +26,7 @@
 <thead><tr><th scope="col">Key</th><th scope="col">Change</th><th scope="col">Time</th><th scope="col" class="n">Size</th></tr></thead>
 <tbody>
 @for(var write : page.writes())
-<tr><td class="key">${write.key()}</td><td>${write.kind() == LaterWritesAnswer.Kind.CONFLICT ? "written, and again since the restore" : write.kind().toString()}</td><td>${Words.formatTimeWithSeconds(write.time())}</td><td class="n">${write.bytes() == 0 ? "" : Words.size(write.bytes())}</td></tr>
+<tr><td class="key">${write.key()}</td><td>${write.kind() == LaterWritesAnswer.Kind.CONFLICT ? "written, and changed since the restore" : write.kind().toString()}</td><td>${Words.formatTimeWithSeconds(write.time())}</td><td class="n">${write.bytes() == 0 ? "" : Words.size(write.bytes())}</td></tr>
 @endfor
 </tbody>
 </table>

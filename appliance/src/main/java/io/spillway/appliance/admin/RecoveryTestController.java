@@ -19,7 +19,7 @@ import io.spillway.admin.RecoveryTestAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.appliance.recovery.RecoveryReport;
-import io.spillway.appliance.recovery.RecoveryTests;
+import io.spillway.appliance.recovery.RecoveryTestJobs;
 import io.spillway.cluster.api.job.JobRefusedException;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import org.jspecify.annotations.Nullable;
@@ -31,11 +31,11 @@ class RecoveryTestController {
     /** Auditors usually ask about a quarter. */
     private static final Duration DEFAULT_PERIOD = Duration.ofDays(90);
 
-    private final RecoveryTests tests;
+    private final RecoveryTestJobs tests;
     private final RecoveryReport report;
     private final Clock clock;
 
-    RecoveryTestController(RecoveryTests tests, RecoveryReport report, Clock clock) {
+    RecoveryTestController(RecoveryTestJobs tests, RecoveryReport report, Clock clock) {
         this.report = report;
         this.tests = tests;
         this.clock = clock;

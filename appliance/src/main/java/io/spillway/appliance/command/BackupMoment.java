@@ -6,6 +6,7 @@ import java.util.Optional;
 
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.appliance.node.NodeRestore;
+import io.spillway.appliance.node.StartException;
 import io.spillway.appliance.wiring.ReadOnlyStore;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -35,7 +36,12 @@ record BackupMoment(ReadOnlyStore store, NodeRestore.RestoreResult restored, Reb
      * back far enough; then the first one after the moment, for a short history; then the last one before it.
      */
     static BackupMoment find(Optional<Instant> wanted, Restorer restorer, BackupTimes times) throws Exception {
-        BackupMoment newest = restorer.restore(Instant.MAX);
+        BackupMoment newest;
+        try {
+            newest = restorer.restore(Instant.MAX);
+        } catch (StartException | RefusedException e) {
+            return restoreDeletedBucket(wanted.orElseThrow(() -> e), restorer, e);
+        }
         if (wanted.isEmpty() || !wanted.get().isBefore(newest.completeUntil())) {
             return newest;
         }
@@ -46,7 +52,8 @@ record BackupMoment(ReadOnlyStore store, NodeRestore.RestoreResult restored, Reb
         newest.close();
         List<Instant> made = times.of(newest.backup.ref());
         // A backup lacks the last writes before it, so the moment may be complete only in the second one after it.
-        for (Instant later : made.stream().filter(time -> time.isAfter(moment) && time.isBefore(newest.backup.asOf()))
+        Instant last = newest.backup.asOf();
+        for (Instant later : made.stream().filter(time -> time.isAfter(moment) && time.isBefore(last))
                 .limit(2).toList()) {
             BackupMoment next = restorer.restore(later);
             boolean complete = !moment.isAfter(next.completeUntil());
@@ -59,10 +66,22 @@ record BackupMoment(ReadOnlyStore store, NodeRestore.RestoreResult restored, Reb
             }
         }
         if (!made.isEmpty() && made.getFirst().isAfter(moment)) {
-            throw new RefusedException("no backup of bucket " + newest.backup.name() + " reaches back to " + moment
-                    + "; name " + made.getFirst() + " or a later time");
+            return restoreDeletedBucket(moment, restorer, new RefusedException("no backup of bucket "
+                    + newest.backup.name() + " reaches back to " + moment + "; name " + made.getFirst()
+                    + " or a later time"));
         }
         return restorer.restore(moment);
+    }
+
+    /** At the moment, the name may have belonged to a bucket that only the older backups know. */
+    private static BackupMoment restoreDeletedBucket(Instant moment, Restorer restorer, Exception otherwise)
+            throws Exception {
+        try {
+            return restorer.restore(moment);
+        } catch (StartException | RefusedException e) {
+            otherwise.addSuppressed(e);
+            throw otherwise;
+        }
     }
 
     /** Returns the time up to which the backup has every write: a protected bucket's recovery point. */

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.List;
 
 import io.micronaut.context.annotation.Requires;
-import io.spillway.appliance.recovery.RecoveryTests;
+import io.spillway.appliance.recovery.RecoveryTestJobs;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.membership.ClusterMembership;
 import jakarta.inject.Singleton;
@@ -12,7 +12,7 @@ import jakarta.inject.Singleton;
 /** The tests of recovery from each target. */
 @Singleton
 @Requires(beans = ClusterMembership.class)
-record RecoveryTestSource(RecoveryTests tests) implements JobSource {
+record RecoveryTestSource(RecoveryTestJobs tests) implements JobSource {
     private static final String KIND = "recovery-test";
 
     @Override

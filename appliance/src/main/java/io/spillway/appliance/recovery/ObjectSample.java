@@ -42,17 +42,27 @@ record ObjectSample(RecoveryTrial.RestoredStore store, Target target, Consumer<S
             new RequestContext.Principal.SystemPrincipal("recovery-test"), "recovery-test", Instant.MAX);
 
     /** @param versions all that are in the target, read or not */
-    record Totals(long versions, long read, long archived, long failures, long bytes) {
-        static final Totals NONE = new Totals(0, 0, 0, 0, 0);
+    record Totals(long versions, long read, long partial, long archived, long failures, long bytes) {
+        static final Totals NONE = new Totals(0, 0, 0, 0, 0, 0);
 
         Totals plus(Totals other) {
-            return new Totals(versions + other.versions, read + other.read, archived + other.archived,
+            return new Totals(versions + other.versions, read + other.read, partial + other.partial,
+                    archived + other.archived,
                     failures + other.failures, bytes + other.bytes);
         }
     }
 
-    /** @param cursor the last pack whose turn has come */
-    record Result(Totals totals, long cursor) {}
+    /**
+     * Where the next trial continues.
+     *
+     * @param pack the ID of the last pack that was read to its end
+     * @param offset how much of the next pack's version was read, if that exceeds the budget
+     */
+    record Cursor(long pack, long offset) {
+        static final Cursor START = new Cursor(0, 0);
+    }
+
+    record Result(Totals totals, Cursor cursor) {}
 
     RemoteObjects.RemoteUsage usageOf(ContainerEntry bucket) throws ObjectStoreException {
         return store.packs().usageByTarget(bucket.ref(), this::isInTarget).values().stream()
@@ -64,20 +74,20 @@ record ObjectSample(RecoveryTrial.RestoredStore store, Target target, Consumer<S
     }
 
     /** Reads the packs after the cursor, and then from the first on, as far as the budgets go. */
-    Result read(ContainerEntry bucket, long cursor, long maxBytes, long maxVersions)
+    Result read(ContainerEntry bucket, Cursor cursor, long maxBytes, long maxVersions)
             throws IOException, ObjectStoreException {
         long versions = usageOf(bucket).objects();
         if (ObjectStat.isArchive(target.storageClass())) {
-            return new Result(new Totals(versions, 0, versions, 0, 0), cursor);
+            return new Result(new Totals(versions, 0, 0, versions, 0, 0), cursor);
         }
-        List<Held> packs = selectPacks(bucket, cursor, maxBytes, maxVersions);
+        List<Held> packs = selectPacks(bucket, cursor.pack, maxBytes, maxVersions);
         Map<Long, List<Intent.Generation>> byPack = store.packs().versionsIn(bucket.ref(), packs)
                 .stream().collect(Collectors.groupingBy(RemoteObjects.Packed::object,
                         Collectors.mapping(packed -> packed.version().generation(), Collectors.toList())));
-        Totals totals = new Totals(versions, 0, 0, 0, 0);
+        Totals totals = new Totals(versions, 0, 0, 0, 0, 0);
         // A large version has several packs.
         Set<Intent.Generation> seen = new HashSet<>();
-        long reached = cursor;
+        Cursor reached = cursor;
         for (Held pack : packs) {
             List<Intent.Generation> contents = byPack.getOrDefault(pack.id(), List.of()).stream().filter(seen::add)
                     .toList();
@@ -86,13 +96,22 @@ record ObjectSample(RecoveryTrial.RestoredStore store, Target target, Consumer<S
                     && totals.bytes + contents.stream().mapToLong(Intent.Generation::length).sum() > maxBytes) {
                 break;
             }
-            totals = totals.plus(readPack(bucket, contents, maxBytes));
-            reached = pack.id();
+            long length = contents.size() == 1 ? contents.getFirst().length() : 0;
+            if (length > maxBytes) {
+                long offset = reached.offset < length ? reached.offset : 0;
+                var range = new ByteRange(offset, Math.min(maxBytes, length - offset));
+                Optional<ObjectStat> stat = store.versions().stat(bucket, contents.getFirst());
+                return new Result(
+                        stat.isEmpty() ? totals : totals.plus(readSingly(bucket, stat.get(), Optional.of(range))),
+                        range.end() < length ? new Cursor(reached.pack, range.end()) : new Cursor(pack.id(), 0));
+            }
+            totals = totals.plus(readPack(bucket, contents));
+            reached = new Cursor(pack.id(), 0);
         }
         return new Result(totals, reached);
     }
 
-    private Totals readPack(ContainerEntry bucket, List<Intent.Generation> versions, long maxBytes)
+    private Totals readPack(ContainerEntry bucket, List<Intent.Generation> versions)
             throws IOException, ObjectStoreException {
         Totals totals = Totals.NONE;
         List<ObjectStat> batch = new ArrayList<>();
@@ -100,7 +119,7 @@ record ObjectSample(RecoveryTrial.RestoredStore store, Target target, Consumer<S
         for (Intent.Generation version : versions) {
             Optional<ObjectStat> stat = store.versions().stat(bucket, version);
             if (stat.isPresent() && version.length() > BATCH_BYTES) {
-                totals = totals.plus(readSingly(bucket, stat.get(), maxBytes));
+                totals = totals.plus(readSingly(bucket, stat.get(), Optional.empty()));
             } else if (stat.isPresent()) {
                 batch.add(stat.get());
                 batchBytes += version.length();
@@ -114,7 +133,7 @@ record ObjectSample(RecoveryTrial.RestoredStore store, Target target, Consumer<S
         return totals.plus(readTogether(bucket, batch));
     }
 
-    /** Takes at least one pack. Of a version that exceeds the budget, only the beginning is read. */
+    /** Takes at least one pack, unless the budget is spent. */
     private List<Held> selectPacks(ContainerEntry bucket, long cursor, long maxBytes, long maxVersions)
             throws ObjectStoreException {
         List<Held> selected = new ArrayList<>();
@@ -148,13 +167,13 @@ record ObjectSample(RecoveryTrial.RestoredStore store, Target target, Consumer<S
         for (int i = 0; i < versions.size(); i++) {
             Optional<ObjectContent> content = contents.get(i);
             totals = totals.plus(content.isPresent()
-                    ? verify(bucket, versions.get(i), content::get, Long.MAX_VALUE)
-                    : readSingly(bucket, versions.get(i), Long.MAX_VALUE));
+                    ? verify(bucket, versions.get(i), content::get, Optional.empty())
+                    : readSingly(bucket, versions.get(i), Optional.empty()));
         }
         return totals;
     }
 
-    private Totals readSingly(ContainerEntry bucket, ObjectStat version, long maxBytes)
+    private Totals readSingly(ContainerEntry bucket, ObjectStat version, Optional<ByteRange> range)
             throws IOException, ObjectStoreException {
         return verify(bucket, version, () -> {
             try {
@@ -163,35 +182,34 @@ record ObjectSample(RecoveryTrial.RestoredStore store, Target target, Consumer<S
                 // Only its client has the key, so the ciphertext is verified.
                 return store.storedBytes().get(CONTEXT, version.ref());
             }
-        }, maxBytes);
+        }, range);
     }
 
     private interface Opener {
         ObjectContent open() throws ObjectStoreException;
     }
 
-    private Totals verify(ContainerEntry bucket, ObjectStat version, Opener opener, long maxBytes)
+    private Totals verify(ContainerEntry bucket, ObjectStat version, Opener opener, Optional<ByteRange> range)
             throws IOException, ObjectStoreException {
         long bytes = 0;
         try (ObjectContent content = opener.open()) {
-            boolean whole = version.size() <= maxBytes;
-            if (!whole) {
-                content.select(new ByteRange(0, maxBytes));
-            }
+            boolean whole = range.isEmpty();
+            range.ifPresent(part -> content.select(
+                    new ByteRange(part.offset(), Math.min(part.length(), content.stat().size() - part.offset()))));
             ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(version.size(), 1, ObjectContent.PREFERRED_BUFFER));
             for (int count = 0; count >= 0; count = content.read(buffer.clear())) {
                 bytes += count;
                 heartbeat.run();
             }
-            return new Totals(0, whole ? 1 : 0, 0, 0, bytes);
+            return new Totals(0, whole ? 1 : 0, whole ? 0 : 1, 0, 0, bytes);
         } catch (ObjectStoreException.Archived _) {
-            return new Totals(0, 0, 1, 0, bytes);
+            return new Totals(0, 0, 0, 1, 0, bytes);
         } catch (ObjectStoreException.Shredded _) {
-            return new Totals(-1, 0, 0, 0, bytes);
+            return new Totals(-1, 0, 0, 0, 0, bytes);
         } catch (ObjectStoreException.Damaged | ObjectStoreException.NoSuchVersion e) {
             failed.accept(Shell.quote(bucket.name().localName() + "/" + version.ref().key().value())
                     + " cannot be read: " + e.getMessage());
-            return new Totals(0, 0, 0, 1, bytes);
+            return new Totals(0, 0, 0, 0, 1, bytes);
         }
     }
 }

@@ -146,6 +146,12 @@ public final class RecoveryPointLog {
         return sum;
     }
 
+    /** Returns the buckets that have samples, also those that are deleted or no longer protected. */
+    public Set<ContainerName> buckets() {
+        return MONTHS.in(stateStore).ids().stream().map(id -> new ContainerName(id.substring(0, id.lastIndexOf('/'))))
+                .collect(Collectors.toSet());
+    }
+
     static LocalDate dayOf(Instant time) {
         return LocalDate.ofInstant(time, ZoneOffset.UTC);
     }

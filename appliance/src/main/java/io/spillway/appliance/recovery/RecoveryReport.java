@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -40,12 +42,12 @@ public final class RecoveryReport {
     private final TieringEngine engine;
     private final ProtectionReport protection;
     private final ProtectionSurvey survey;
-    private final RecoveryTests tests;
+    private final RecoveryTestJobs tests;
     private final RecoveryPointLog log;
     private final ClusterId cluster;
     private final Clock clock;
 
-    RecoveryReport(TieringEngine engine, ProtectionReport protection, ProtectionSurvey survey, RecoveryTests tests,
+    RecoveryReport(TieringEngine engine, ProtectionReport protection, ProtectionSurvey survey, RecoveryTestJobs tests,
             NodeIdentity identity, Clock clock) {
         this.engine = engine;
         this.protection = protection;
@@ -89,10 +91,11 @@ public final class RecoveryReport {
         LocalDate first = Collections.max(List.of(RecoveryPointLog.dayOf(since),
                 RecoveryPointLog.dayOf(now).minusMonths(RecoveryPointLog.MONTHS_KEPT).withDayOfMonth(1)));
         List<String> targets = tests.targets().stream().filter(namespace::contains).sorted().toList();
-        Map<String, Map<String, RecoveryTest.BucketResult>> results = targets.stream()
+        Map<String, Map<String, RecoveryTestJob.BucketResult>> results = targets.stream()
                 .collect(Collectors.toMap(NamespaceName::local, tests::bucketResults));
         List<RecoveryReportAnswer.Bucket> buckets = new ArrayList<>();
         List<RecoveryReportAnswer.Gap> gaps = new ArrayList<>();
+        Set<ContainerName> formerlyProtected = new TreeSet<>(log.buckets());
         for (ContainerEntry bucket : KeptVersions.liveBuckets(engine.directory().candidates()).stream()
                 .filter(each -> namespace.contains(each.account()))
                 .sorted(Comparator.comparing(each -> each.name().value())).toList()) {
@@ -103,8 +106,19 @@ public final class RecoveryReport {
             if (answer.evidence() != null && answer.target() != null) {
                 buckets.add(describe(bucket, answer, answer.target(), first,
                         results.getOrDefault(answer.target(), Map.of())));
+                formerlyProtected.remove(bucket.name());
             }
+            results.forEach((target, tested) -> Optional.ofNullable(tested.get(bucket.ref().value()))
+                    .filter(last -> last.failures() > 0).ifPresent(_ -> gaps.add(new RecoveryReportAnswer.Gap(name,
+                            "its last recovery test in target " + target + " has failed"))));
             findGaps(answer).forEach(reason -> gaps.add(new RecoveryReportAnswer.Gap(name, reason)));
+        }
+        for (ContainerName name : formerlyProtected) {
+            RecoveryPointLog.Ages ages = log.since(name, first);
+            if (name.namespace().equals(namespace) && ages.observed() > 0) {
+                buckets.add(new RecoveryReportAnswer.Bucket(name.localName(), "none now", null, ages.promised(),
+                        ages.worst(), ages.observed(), ages.late(), ages.missing(), null));
+            }
         }
         return new RecoveryReportAnswer(now, first, cluster.toString(), namespace.value(), buckets,
                 targets.stream().map(target -> new RecoveryReportAnswer.Target(NamespaceName.local(target),
@@ -117,7 +131,7 @@ public final class RecoveryReport {
     }
 
     private RecoveryReportAnswer.Bucket describe(ContainerEntry bucket, ProtectionAnswer answer, String target,
-            LocalDate first, Map<String, RecoveryTest.BucketResult> results) {
+            LocalDate first, Map<String, RecoveryTestJob.BucketResult> results) {
         RecoveryPointLog.Ages ages = log.since(bucket.name(), first);
         return new RecoveryReportAnswer.Bucket(answer.bucket(), target, answer.recoveryPoint(),
                 Math.max(ages.promised(), protection.promisedAge(bucket).map(Duration::toSeconds).orElse(0L)),

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -19,23 +20,29 @@ import java.util.stream.Collectors;
 
 import io.spillway.appliance.configuration.RecoveryTestConfiguration;
 import io.spillway.appliance.node.NodeFolders;
-import io.spillway.appliance.recovery.RecoveryTest.BucketResult;
-import io.spillway.appliance.recovery.RecoveryTest.Findings;
+import io.spillway.appliance.recovery.RecoveryTestJob.BucketResult;
+import io.spillway.appliance.recovery.RecoveryTestJob.Findings;
 import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.owner.TargetOwnership;
+import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.file.FileTrees;
+import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.BatchReads;
 import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.rebuild.DirectoryRebuilder;
 import io.spillway.format1.MigratingRebuild;
 import io.spillway.tier.backup.BackupKeys;
+import io.spillway.tier.backup.BackupName;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.evidence.KeptVersions;
 import io.spillway.tier.read.CloudRemoteChunks;
@@ -135,22 +142,31 @@ public final class RecoveryTrial {
     }
 
     private List<Backup> listBackups(Target target) throws CloudException, IOException, ObjectStoreException {
+        // Read before the listing, which must then show these backups or newer ones.
+        Map<ContainerEntry, Optional<Instant>> recorded = new LinkedHashMap<>();
+        for (ContainerEntry bucket : KeptVersions.liveBuckets(ports.engine.directory().candidates())) {
+            recorded.put(bucket, ports.engine.directory().backups().latestBackups(bucket.ref()).stream()
+                    .map(ContainerBackups.Recorded::object)
+                    .filter(backup -> backup.fingerprint().equals(target.fingerprint())
+                            && backup.key().contains(ports.cluster + "/"))
+                    .flatMap(backup -> BackupName.of(new CloudKey(backup.key())).stream()).map(BackupName::createdAt)
+                    .findFirst());
+        }
         BackupCatalog catalog = BackupCatalog.list(target.store(), ports.cluster);
         Instant settings = catalog.backups().namespace().stream().map(backup -> backup.name().createdAt())
                 .max(Comparator.naturalOrder()).orElse(Instant.MIN);
         List<Backup> found = new ArrayList<>();
         boolean settingsAreOlder = false;
-        for (ContainerEntry bucket : KeptVersions.liveBuckets(ports.engine.directory().candidates())) {
+        for (Map.Entry<ContainerEntry, Optional<Instant>> expected : recorded.entrySet()) {
+            ContainerEntry bucket = expected.getKey();
             List<BackupCatalog.Entry> entries = catalog.restorable(bucket.ref());
             if (!entries.isEmpty()) {
                 found.add(new Backup(bucket, entries.getLast().bytes()));
                 settingsAreOlder |= entries.getFirst().made().isAfter(settings);
-            } else if (ports.engine.directory().backups().latestBackups(bucket.ref()).stream()
-                    .anyMatch(backup -> backup.object().fingerprint().equals(target.fingerprint())
-                            && backup.object().key().contains(ports.cluster + "/"))
-                    && BackupCatalog.list(target.store(), ports.cluster, bucket.ref()).restorable(bucket.ref())
-                            .isEmpty()) {
-                backupFailures.add("the backup of bucket " + bucket.name().localName() + " is missing");
+            }
+            if (expected.getValue().filter(made -> entries.stream().allMatch(entry -> entry.made().isBefore(made)))
+                    .isPresent()) {
+                backupFailures.add("the newest backup of bucket " + bucket.name().localName() + " is missing");
             }
         }
         if (settingsAreOlder && !catalog.backups().namespace().isEmpty()) {
@@ -165,7 +181,8 @@ public final class RecoveryTrial {
         long space = Math.min(ports.configuration.space(),
                 Files.getFileStore(ports.scratch).getUsableSpace() / 2 - STORE_BYTES);
         List<Backup> chosen = new ArrayList<>();
-        for (Backup backup : backups.stream().sorted(Comparator.comparing(this::lastTestedAt)).toList()) {
+        for (Backup backup : backups.stream().sorted(Comparator.comparing(each -> lastTestedAt(each.bucket)))
+                .toList()) {
             long needed = SPACE_FACTOR * Math.max(backup.bytes,
                     ports.engine.directory().backups().estimateBackupBytes(backup.bucket.ref()));
             if (chosen.size() < MAX_BUCKETS && needed <= space
@@ -178,9 +195,9 @@ public final class RecoveryTrial {
         return chosen;
     }
 
-    private Instant lastTestedAt(Backup backup) {
+    private Instant lastTestedAt(ContainerEntry bucket) {
         // A bucket that has failed stays in every trial until it passes.
-        return Optional.ofNullable(earlier.get(backup.bucket.ref().value())).filter(last -> last.failures() == 0)
+        return Optional.ofNullable(earlier.get(bucket.ref().value())).filter(last -> last.failures() == 0)
                 .map(BucketResult::at).orElse(Instant.MIN);
     }
 
@@ -199,7 +216,7 @@ public final class RecoveryTrial {
             } else if (unusable.stream().noneMatch(UnusableBackup::shredded)) {
                 backupFailures.add("the backup of bucket " + backup.bucket.name().localName() + " cannot be used"
                         + unusable.stream().findFirst().map(copy -> ": " + copy.reason()).orElse(""));
-                results.put(backup.bucket.ref().value(), new BucketResult(now, 0, 0, 1, 0));
+                results.put(backup.bucket.ref().value(), new BucketResult(now, 0, 0, 1, ObjectSample.Cursor.START));
             }
         }
         if (report.namespace().isEmpty() || report.unusable().stream()
@@ -208,7 +225,7 @@ public final class RecoveryTrial {
         }
         restored = buckets.size();
         try (RestoredStore store = ports.stores.open(ports.scratch,
-                new CloudRemoteChunks(ports.targets::readableThrottled))) {
+                new CloudRemoteChunks(name -> ports.targets.readableThrough(targetName, name), this::noteCorruption))) {
             timeToServe = Optional.of(Duration.ofMillis((System.nanoTime() - begun) / 1_000_000));
             readObjects(new ObjectSample(store, target, failure -> {
                 if (objectFailures.size() < MAX_NAMED_FAILURES) {
@@ -217,6 +234,13 @@ public final class RecoveryTrial {
             }, this::report), buckets, now);
         }
         report();
+    }
+
+    /** Gives the finding the effect of a client's read. Only an audit can record the damage of one mirror. */
+    private void noteCorruption(ContainerRef bucket, VersionId version, RemoteCopy copy) {
+        if (copy.target().equals(targetName)) {
+            ports.engine.auditor().noteCorruptRead(bucket, version, copy);
+        }
     }
 
     private RestoreReport restore(Target target, List<Backup> chosen)
@@ -233,22 +257,30 @@ public final class RecoveryTrial {
                 .restoreReadOnly(Instant.MAX, new MigratingRebuild(files, ports.cluster, ports.clock), _ -> {});
     }
 
-    /** Shares the rest of the budget evenly. The smallest buckets come first, and leave theirs to the others. */
+    /** Shares the rest of the budget evenly. Of the buckets whose turn it is, the smallest leave theirs to the others. */
     private void readObjects(ObjectSample sample, List<ContainerEntry> buckets, Instant now)
             throws IOException, ObjectStoreException {
         Map<ContainerEntry, RemoteObjects.RemoteUsage> usage = new HashMap<>();
         for (ContainerEntry bucket : buckets) {
             usage.put(bucket, sample.usageOf(bucket));
         }
-        buckets.sort(Comparator.comparingLong(bucket -> Objects.requireNonNull(usage.get(bucket)).bytes()));
+        buckets.sort(Comparator.comparing(this::lastTestedAt)
+                .thenComparingLong(bucket -> Objects.requireNonNull(usage.get(bucket)).bytes()));
         for (int i = 0; i < buckets.size(); i++) {
             ContainerEntry bucket = buckets.get(i);
             int sharers = buckets.size() - i;
-            long cursor = Optional.ofNullable(earlier.get(bucket.ref().value())).map(BucketResult::cursor).orElse(0L);
+            ObjectSample.Cursor cursor = Optional.ofNullable(earlier.get(bucket.ref().value()))
+                    .map(BucketResult::cursor)
+                    .orElse(ObjectSample.Cursor.START);
             ObjectSample.Result read = sample.read(bucket, cursor,
                     (ports.configuration.bytes() - backupBytes - totals.bytes()) / sharers,
                     Math.max(1, (ObjectSample.MAX_VERSIONS - totals.read()) / sharers));
             totals = totals.plus(read.totals());
+            if (read.totals().bytes() + read.totals().failures() == 0
+                    && read.totals().versions() > read.totals().archived()) {
+                // The budget was spent before its turn, which it keeps for the next trial.
+                continue;
+            }
             // A bucket that has failed repeats the same packs, so that no later trial passes by missing them.
             results.put(bucket.ref().value(), new BucketResult(now, read.totals().versions(), read.totals().read(),
                     read.totals().failures(), read.totals().failures() == 0 ? read.cursor() : cursor));
@@ -256,7 +288,8 @@ public final class RecoveryTrial {
     }
 
     private synchronized void report() {
-        progress.accept(new Findings(backups.size(), restored, totals.versions(), totals.read(), totals.archived(),
+        progress.accept(new Findings(backups.size(), restored, totals.versions(), totals.read(), totals.partial(),
+                totals.archived(),
                 backupBytes + totals.bytes(), timeToServe, backupFailures.size() + totals.failures(),
                 backupFailures.stream().limit(MAX_NAMED_FAILURES).toList(), List.copyOf(objectFailures)));
     }

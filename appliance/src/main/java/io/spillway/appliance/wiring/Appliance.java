@@ -27,7 +27,7 @@ import io.spillway.appliance.node.RestoreJobs;
 import io.spillway.appliance.node.StartException;
 import io.spillway.appliance.recovery.RecoveryPointLog;
 import io.spillway.appliance.recovery.RecoveryReport;
-import io.spillway.appliance.recovery.RecoveryTests;
+import io.spillway.appliance.recovery.RecoveryTestJobs;
 import io.spillway.appliance.survey.SurveyJobs;
 import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.ClusterNode;
@@ -236,10 +236,10 @@ public final class Appliance implements AutoCloseable {
         context.getBean(EvacuationJobs.class).start();
         context.getBean(RollbackJobs.class).start();
         context.getBean(SurveyJobs.class).start();
-        RecoveryTests tests = context.getBean(RecoveryTests.class);
+        RecoveryTestJobs tests = context.getBean(RecoveryTestJobs.class);
         tests.start();
         context.getBean(ShutdownStack.class).add("recovery test schedule",
-                PeriodicTask.of("recovery test schedule", RecoveryTests.CHECK_INTERVAL, tests::startDue).startNow());
+                PeriodicTask.of("recovery test schedule", RecoveryTestJobs.CHECK_INTERVAL, tests::startDue).startNow());
         context.getBean(ShutdownStack.class).add("recovery points", PeriodicTask
                 .of("recovery points", RecoveryPointLog.SAMPLE_INTERVAL, context.getBean(RecoveryReport.class)::sample)
                 .start());

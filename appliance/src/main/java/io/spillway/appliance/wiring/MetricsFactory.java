@@ -15,7 +15,7 @@ import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.metrics.StateMetrics;
 import io.spillway.appliance.node.NodeFolders;
 import io.spillway.appliance.protect.ProtectionSurvey;
-import io.spillway.appliance.recovery.RecoveryTests;
+import io.spillway.appliance.recovery.RecoveryTestJobs;
 import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -68,7 +68,7 @@ final class MetricsFactory {
             TransferRequests transfers, FreeJobs freeJobs, Logs logs, SitePairs pairs, ReadCache cache,
             Promises promises,
             BeanProvider<JobCounts> jobs,
-            BeanProvider<ProtectionSurvey> protection, BeanProvider<RecoveryTests> recoveryTests) {
+            BeanProvider<ProtectionSurvey> protection, BeanProvider<RecoveryTestJobs> recoveryTests) {
         return shutdown.add("metrics",
                 new Metrics(new StateMetrics.Sources(view, directory.garbage(), targets, policies, engine, moves,
                         statistics, backups, webhooks, alerts, keys, transfers.jobs(), freeJobs,

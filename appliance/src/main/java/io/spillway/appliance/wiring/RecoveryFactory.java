@@ -14,7 +14,7 @@ import io.spillway.appliance.node.NodeFolders;
 import io.spillway.appliance.node.ReadOnlyView;
 import io.spillway.appliance.node.StartException;
 import io.spillway.appliance.node.VaultConnection;
-import io.spillway.appliance.recovery.RecoveryTests;
+import io.spillway.appliance.recovery.RecoveryTestJobs;
 import io.spillway.appliance.recovery.RecoveryTrial;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.job.JobRunner;
@@ -52,13 +52,14 @@ final class RecoveryFactory {
     }
 
     @Singleton
-    RecoveryTests recoveryTests(TieringEngine engine, OpenTargets targets, TargetRecords records, ClusterNode cluster,
+    RecoveryTestJobs recoveryTests(TieringEngine engine, OpenTargets targets, TargetRecords records,
+            ClusterNode cluster,
             ShutdownStack shutdown) {
         DirectoryEngine directory = cluster.directory();
         var ports = new RecoveryTrial.Ports(engine, targets, identity.cluster(),
                 configuration.node().data().resolve(SCRATCH_FOLDER), this::openRestoredStore,
                 configuration.tier().recoveryTests(), new Graces(configuration.tier().garbageGrace()), clock);
-        return shutdown.add("recovery tests", new RecoveryTests(ports, records,
+        return shutdown.add("recovery tests", new RecoveryTestJobs(ports, records,
                 new JobRunner.Host(directory.stateStore(), directory::isLeader, clock)));
     }
 

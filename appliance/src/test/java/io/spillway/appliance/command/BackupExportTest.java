@@ -119,4 +119,26 @@ class BackupExportTest extends DisasterScenario {
         Files.write(newest, damaged);
         assertThat(export(4, "docs/plans").out()).containsIgnoringWhitespaces("cannot be used");
     }
+
+    @Test
+    void aBucketThatWasDeletedSinceComesOutOfTheOlderBackups() throws Exception {
+        ahead = Duration.ofHours(-1);
+        TierOnDisk production = start("a");
+        addTarget(production, "cold", "encryption", "on");
+        tier(production, "docs", "k", "cold");
+        backUp(production, "cold");
+        Instant before = moment();
+        production.delete("docs", "k");
+        deleteBucket(production, "docs");
+        backUp(production, "cold");
+
+        export(0, "docs", "--as-of", before);
+        assertThat(out().resolve("k")).hasBinaryContent(content("k"));
+
+        var _ = moment();
+        tier(production, "docs", "k", content("other"), "cold");
+        backUp(production, "cold");
+        export(0, "docs", "--as-of", before);
+        assertThat(out().resolve("k")).hasBinaryContent(content("k"));
+    }
 }

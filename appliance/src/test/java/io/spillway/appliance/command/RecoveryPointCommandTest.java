@@ -51,40 +51,44 @@ class RecoveryPointCommandTest extends ServedScenario {
 
     @Test
     void whatArrivedAfterTheRecoveryPointIsSetAsideUntilItIsTakenOrDiscarded() throws Exception {
-        for (String key : List.of("deleted", "edited", "replaced", "contested")) {
+        for (String key : List.of("deleted", "edited", "replaced", "contested", "dropped")) {
             swift("PUT", "films/" + key, "old");
         }
         apply("films", "protect: { target: cold, every: 1h }");
         run(0, "bucket protection films --wait");
         var _ = moment();
         swift("PUT", "films/pack", "lost".repeat(5000));
-        for (String key : List.of("index", "replaced", "contested", "unwanted")) {
+        for (String key : List.of("index", "replaced", "contested", "unwanted", "dropped", "unwanted-lock")) {
             swift("PUT", "films/" + key, "later");
         }
         swift("DELETE", "films/deleted", "");
+        swift("DELETE", "films/unwanted-lock", "");
         send(request("POST", "films/edited", "").header("Content-Type", "text/later"));
         run(0, "backup create --to cold");
         node.close();
 
         var restored = answer(restore("cold", "--master-key", folder.resolve("data/master.key")));
-        assertThat(String.join("\n", restored.notes())).contains("and no later write", "6 later writes are set aside",
+        assertThat(String.join("\n", restored.notes())).contains("and no later write", "9 later writes are set aside",
                 "bucket parts has no recovery point");
         serve(folder.resolve("restored-1/data"));
+        swift("DELETE", "films/dropped", "");
         assertThat(swift("GET", "films", "").lines()).containsExactly("contested", "deleted", "edited", "replaced");
         assertThat(swift("GET", "films/replaced", "")).isEqualTo("old");
         assertThat(swift("GET", "films?format=json", "")).doesNotContain("text/later");
         swift("PUT", "films/contested", "newest");
         await(() -> run(0, "status").contains("later writes of bucket films"));
         assertThat(run(0, "bucket later-writes list films"))
-                .contains("written 5 B index", "conflict 5 B contested", "deleted - deleted").doesNotContain("pack");
+                .contains("written 5 B index", "conflict 5 B contested", "deleted - deleted", "conflict 5 B dropped",
+                        "deleted - unwanted-lock")
+                .doesNotContain("pack");
 
         run(0, "bucket protection films --wait");
 
         run(0, "bucket history purge films --before 0s --yes");
         run(4, "bucket later-writes take films --prefix absent --yes");
-        assertThat(run(0, "bucket later-writes discard films --prefix unwanted --yes")).contains("Discarded 1 write");
+        assertThat(run(0, "bucket later-writes discard films --prefix unwanted --yes")).contains("Discarded 3 writes");
         assertThat(run(4, "bucket later-writes take films --yes")).contains("Took 3 writes",
-                "Delete not repeated: deleted", "contested stays: a client has written");
+                "Delete not repeated: deleted", "contested stays: a client has changed");
         assertThat(swift("GET", "films", "").lines()).containsExactly("contested", "deleted", "edited", "index",
                 "replaced");
         assertThat(swift("GET", "films/replaced", "")).isEqualTo("later");

@@ -41,7 +41,7 @@ class RecoveryTestCommandTest extends ServedScenario {
     }
 
     @Test
-    void aTestRunsWithinAWeekAndItsFailureIsAnAlarmUntilOnePasses() throws Exception {
+    void aTestRunsWithinAWeekAndItsFailureIsAnAlarm() throws Exception {
         assertThat(run(4, "backup test --from cold")).contains("no backup of a bucket");
         swift("PUT", "films/k", "old".repeat(5000));
         apply("films", "protect: { target: cold, every: 1h, history: 30d }");
@@ -62,14 +62,10 @@ class RecoveryTestCommandTest extends ServedScenario {
         await(() -> run(0, "status").contains("recovery test of target cold"));
         assertThat(run(0, "status")).contains("has failed: ", "cannot be read");
 
-        flipBytes(pack);
-        assertThat(test(0).failures()).isZero();
-        assertThat(run(0, "status")).doesNotContain("recovery test of target");
-
-        Files.delete(pack);
-        assertThat(test(4).firstFailures()).isNotEmpty();
+        run(4, "bucket protection films");
         assertThat(run(0, "backup report --html " + folder.resolve("report.html"))).contains("films cold 2 h 1 min",
-                "Not protected: parts: no target protects it", "passed; 1 of 1 bucket", "failed; ");
+                "Not protected: parts: no target protects it", "passed; 1 of 1 bucket", "failed; ",
+                "films: its last recovery test in target cold has failed");
         assertThat(folder.resolve("report.html")).content().contains("FAILED", "films/&lt;b&gt;", "Time to serve")
                 .doesNotContain("<b>", "<script", "<link", "href=");
     }
@@ -94,6 +90,26 @@ class RecoveryTestCommandTest extends ServedScenario {
 
         restart("tier.recovery-test-space=1KiB");
         assertThat(run(4, "backup test --from cold")).contains("no bucket's backup fits the budgets");
+        assertThat(run(0, "status")).as("an inconclusive test").contains("recovery test of target cold");
+
+        flipBytes(packs.getLast());
+        restart();
+        assertThat(test(0).read()).isEqualTo(3);
+        assertThat(run(0, "status")).doesNotContain("recovery test of target");
+    }
+
+    @Test
+    void aLargeObjectIsReadPartByPartAndOnlyFromTheTestedMirror() throws Exception {
+        run(0, "target add far --encryption off --off-site --type directory --path " + folder.resolve("far"));
+        apply("films", "rules: [{ name: all, when: 'object.size > 0', then: { tier: [cold, far] } }]");
+        swift("PUT", "films/k", "x".repeat(3 << 20));
+        run(0, "policy run safe --wait");
+        restart("tier.recovery-test-bytes=2MiB");
+
+        assertThat(test(0).coverage()).contains("1 read in part");
+        assertThat(test(0).bytes()).as("the rest").isLessThan(2 << 20);
+        Files.delete(files("cold", ".pack.object").getFirst());
+        assertThat(test(4).firstFailures()).singleElement().asString().contains("films/k");
     }
 
     @Test

@@ -20,7 +20,7 @@ public record LaterWritesAnswer(List<Write> writes, @Nullable Long next, @Nullab
     public enum Kind {
         @JsonProperty("written")
         WRITTEN,
-        /** A client has written the key again since the restore. */
+        /** A client has written, edited or deleted the key since the restore. */
         @JsonProperty("conflict")
         CONFLICT,
         /** Taking it repeats nothing, because the delete may be the second half of a move whose copy is lost. */

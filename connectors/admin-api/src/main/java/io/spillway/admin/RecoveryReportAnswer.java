@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * What an auditor needs to know about recovery from the targets.
  *
  * @param since the first day of the period, in UTC
- * @param buckets those that a target protects
+ * @param buckets those that a target protects, or has protected in the period
  * @param tests those of the period, newest first
  * @param unprotected all that the loss of this site would cost, besides the writes since each recovery point
  */

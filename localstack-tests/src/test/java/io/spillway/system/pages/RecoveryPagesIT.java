@@ -59,7 +59,7 @@ class RecoveryPagesIT {
             ui.button("Take them…").click();
             ui.submit("Take them");
             assertThat(bucket.read(ODD).orElseThrow()).containsExactly(1);
-            ui.shows("written, and again since the restore");
+            ui.shows("written, and changed since the restore");
             ui.button("Discard them…").click();
             ui.submit("Discard permanently");
             ui.shows("No write is set aside");

@@ -58,7 +58,7 @@ public record LaterWriteReview(Readability readability, FormatLevels levels) {
         }
         for (LaterWrite left : writes.list(bucket.ref(), selected.getFirst().id() - 1, PAGE_SIZE)) {
             obstacles.putIfAbsent(left.id(), decision == Decision.TAKE && left.kind() == LaterWrites.Kind.CONFLICT
-                    ? "a client has written the key since the restore; --replace takes it nevertheless"
+                    ? "a client has changed the key since the restore; --replace takes it nevertheless"
                     : "a version of the key is locked");
         }
         return new Page(selected.stream()

@@ -379,6 +379,18 @@ public final class OpenTargets implements Targets, AutoCloseable {
         return readable(name, OpenTarget::throttled, Pair::throttled);
     }
 
+    /** Works like {@link #readableThrottled}, but reads a pair's objects from one of its targets alone. */
+    public Optional<ReadableTarget> readableThrough(String member, String name) {
+        if (!isPair(name)) {
+            return readableThrottled(name);
+        }
+        boolean first = TargetRecords.members(name).getFirst().equals(member);
+        return openIfExists(member).map(target -> new ReadableTarget(
+                TargetIdentity.pair(first ? target.record().fingerprint() : "",
+                        first ? "" : target.record().fingerprint()),
+                new PairedReader(target.throttled(), target.throttled()), target.keys()));
+    }
+
     private Optional<ReadableTarget> readable(String name, Function<OpenTarget, CloudStore> storeOf,
             Function<Pair, PairedCloudStore> pairStoreOf) {
         if (!isPair(name)) {

@@ -17,7 +17,7 @@ public interface LaterWrites {
     enum Kind {
         /** It was written or edited. */
         WRITTEN,
-        /** It was written, and a client has written it again since the restore. */
+        /** It was written, and a client has changed it since the restore. */
         CONFLICT,
         /** It was deleted. A delete is never repeated, because it may be the second half of a move whose copy is lost. */
         DELETED

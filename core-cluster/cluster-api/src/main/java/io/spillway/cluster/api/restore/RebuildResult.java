@@ -63,7 +63,7 @@ public record RebuildResult(List<Container> containers, Totals totals, List<Find
      *
      * @param recoveryPoint the moment whose state it has; empty if it has none, and comes from its newest backup
      * @param fellBack keys that differ from the backup, because writes had not reached the target
-     * @param laterWrites the changes after the recovery point that did arrive, and are set aside
+     * @param laterWrites the changes that this or an earlier restore has set aside
      */
     public record Protected(Optional<Instant> recoveryPoint, long fellBack, long laterWrites) {}
 

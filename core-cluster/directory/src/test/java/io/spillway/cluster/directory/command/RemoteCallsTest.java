@@ -54,6 +54,18 @@ class RemoteCallsTest {
         assertThat(remote.echo(reasons)).isEqualTo(reasons);
     }
 
+    interface Positions {
+        Map<Long, Long> echo(Map<Long, Long> positions);
+    }
+
+    @Test
+    void positionsTravelAsKeys() {
+        Positions remote = RemoteCalls.createProxy(Positions.class,
+                request -> RemoteCalls.serve(Positions.class, positions -> positions, request));
+        var positions = Map.of(7L, 9L, Long.MAX_VALUE, 1L);
+        assertThat(remote.echo(positions)).isEqualTo(positions);
+    }
+
     interface Walks {
         boolean step(PackedWalk walk);
     }
@@ -73,7 +85,7 @@ class RemoteCallsTest {
         }
         if (type instanceof ParameterizedType generic && generic.getRawType() instanceof Class<?> raw) {
             if (Map.class.isAssignableFrom(raw) && generic.getActualTypeArguments()[0] instanceof Class<?> key
-                    && key != String.class && key != VersionId.class && !key.isEnum()) {
+                    && key != String.class && key != VersionId.class && key != Long.class && !key.isEnum()) {
                 unfit.add(path + ": key " + key);
             }
             Stream.of(generic.getActualTypeArguments()).forEach(argument -> visit(argument, path));

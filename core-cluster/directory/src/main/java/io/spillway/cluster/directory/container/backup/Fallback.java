@@ -73,20 +73,19 @@ final class Fallback {
         long point = Math.min(covered, first - 1);
         boolean hasPoint = copied && point > 0 && first >= protection.since();
         List<ObjectKey> keys = HistoryLog.keysSince(tx.file(), first);
-        long earlierWrites = LaterWriteTable.count(tx.file());
-        if (hasPoint) {
-            LaterWriteTable.noteDeletes(tx, keys, first - 1);
-        }
+        List<ObjectKey> absent = keys.stream().filter(key -> VersionTable.findRow(tx.file(), key, null).isEmpty())
+                .toList();
         Set<ObjectKey> changed = new HashSet<>();
         keys.stream().filter(key -> fallback.fallBack(key, first, protection.since())).forEach(changed::add);
         if (hasPoint) {
+            LaterWriteTable.noteDeletes(tx, absent, first - 1);
             LaterWriteTable.returnTo(tx, keys, first - 1, fallback::isLost, MISSING_VOLUME_GRACE_MILLIS, changed::add);
             // The bucket no longer has these writes, so its protection lacks nothing without them.
             fallback.lostWrites.forEach(version -> UnprotectedTable.remove(tx, version));
         }
         HistoryBatches.markMissingBatches(tx, volumes);
         return Optional.of(new RebuildResult.Protected(Optional.of(Instant.ofEpochMilli(point)).filter(_ -> hasPoint),
-                changed.size(), LaterWriteTable.count(tx.file()) - earlierWrites));
+                changed.size(), LaterWriteTable.count(tx.file())));
     }
 
     private boolean isLost(VersionRow row) {

@@ -36,10 +36,10 @@ public final class LaterWriteTable {
 
     /**
      * @param versions the versions to bring back, oldest first; none if the key was only edited or deleted
-     * @param restored the key's current version after the restore
+     * @param restored the key's current version after the restore, with its metadata
      */
     record Note(long id, ObjectKey key, long time, List<VersionId> versions, Optional<Edit> edit,
-            Optional<VersionId> restored) {
+            Optional<Edit> restored) {
         boolean isDelete() {
             return versions.isEmpty() && edit.isEmpty();
         }
@@ -49,11 +49,15 @@ public final class LaterWriteTable {
 
     private LaterWriteTable() {}
 
-    /** Notes which of these keys were deleted after a moment. A renamed key is noted under its new name instead. */
-    public static void noteDeletes(Transaction tx, List<ObjectKey> keys, long moment) {
-        for (ObjectKey key : keys) {
+    /**
+     * Notes the deletes after a moment that the restore has undone. A renamed key is noted under its new name instead.
+     *
+     * @param absent keys that the backup did not have
+     */
+    public static void noteDeletes(Transaction tx, List<ObjectKey> absent, long moment) {
+        for (ObjectKey key : absent) {
             KeyAsOf state = KeyAsOf.of(tx.file(), key, moment, true);
-            if (state.current().isEmpty() && state.object()
+            if (state.current().isPresent() || state.object()
                     .filter(row -> row.key().equals(key) || row.table() instanceof RowTable.Expired).isPresent()) {
                 addNote(tx, state, moment, List.of(), Optional.empty());
             }
@@ -106,7 +110,9 @@ public final class LaterWriteTable {
             long id = NOTES.findAtOrBefore(tx.file(), Long.MAX_VALUE).map(Note::id).orElse(0L) + 1;
             long time = HistoryLog.eventsOfKeyAfter(tx.file(), state.key().utf8(), moment).stream()
                     .filter(event -> event.position() > 0).mapToLong(HistoryLog.Event::time).max().orElse(moment + 1);
-            NOTES.put(tx, id, new Note(id, state.key(), time, versions, edit, state.object().map(VersionRow::version)));
+            NOTES.put(tx, id,
+                    new Note(id, state.key(), time, versions, edit, state.object().map(row -> new Edit(row.version(),
+                            state.edit().orElseGet(() -> HistoryLog.Editable.of(tx.file(), row))))));
         }
     }
 
@@ -116,7 +122,7 @@ public final class LaterWriteTable {
 
     static List<LaterWrites.LaterWrite> list(Database file, long after, int limit) {
         return NOTES.listAfter(file, after, limit).stream().map(note -> new LaterWrites.LaterWrite(note.id, note.key,
-                note.isDelete() ? Kind.DELETED : findRival(file, note).isPresent() ? Kind.CONFLICT : Kind.WRITTEN,
+                note.isDelete() ? Kind.DELETED : hasConflict(file, note) ? Kind.CONFLICT : Kind.WRITTEN,
                 Instant.ofEpochMilli(note.time), findAbsentVersions(file, note).stream()
                         .map(row -> new Generation(row.key(), row.version(), row.size(), row.digest())).toList()))
                 .toList();
@@ -134,16 +140,30 @@ public final class LaterWriteTable {
                 .filter(_ -> findAbsentVersions(file, note).stream().anyMatch(row -> !row.value().named()));
     }
 
-    /** Returns what a client has written since the restore, and taking the note would replace. */
-    private static Optional<VersionRow> findRival(Database file, Note note) {
-        return findReplaced(file, note).filter(row -> !note.restored.equals(Optional.of(row.version())));
+    /** Returns whether a client has written, edited or deleted the key since the restore. */
+    private static boolean hasConflict(Database file, Note note) {
+        Optional<VersionRow> current = VersionTable.findRow(file, note.key, null);
+        if (note.isDelete() || current.filter(row -> note.versions.contains(row.version())).isPresent()) {
+            return false;
+        }
+        if (current.isEmpty()) {
+            // Taking a rename moves the restored version to another key.
+            return note.restored.isPresent()
+                    && VersionTable.findRowAnywhere(file, note.key, note.restored.get().version)
+                            .filter(row -> !row.key().equals(note.key) && !(row.table() instanceof RowTable.Expired))
+                            .isEmpty();
+        }
+        HistoryLog.Editable now = HistoryLog.Editable.of(file, current.get());
+        return note.restored.filter(restored -> restored.version.equals(current.get().version())
+                && restored.value.tags().equals(now.tags()) && restored.value.attributes().equals(now.attributes()))
+                .isEmpty();
     }
 
     public static Outcome settle(Transaction by, HistoryCommand.SettleLaterWrites command) {
         Transaction tx = by.withOrigin(HistoryLog.ROLLBACK);
         for (long id : command.ids()) {
             NOTES.find(tx.file(), id).filter(note -> switch (command.decision()) {
-                case TAKE -> findRival(tx.file(), note).isEmpty() && take(tx, note);
+                case TAKE -> !hasConflict(tx.file(), note) && take(tx, note);
                 case REPLACE -> take(tx, note);
                 case DISCARD -> discard(tx, note, command.graces());
             }).ifPresent(_ -> NOTES.remove(tx, id));

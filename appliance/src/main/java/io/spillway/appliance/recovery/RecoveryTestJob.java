@@ -22,8 +22,8 @@ import io.spillway.cluster.api.verdict.Result;
  *
  * @param findings what it has found so far
  */
-public record RecoveryTest(String id, String target, Instant begun, JobState state, Optional<String> problem,
-        Findings findings) implements StoredJob<RecoveryTest> {
+public record RecoveryTestJob(String id, String target, Instant begun, JobState state, Optional<String> problem,
+        Findings findings) implements StoredJob<RecoveryTestJob> {
 
     /**
      * What a test has covered.
@@ -32,6 +32,7 @@ public record RecoveryTest(String id, String target, Instant begun, JobState sta
      * @param restored those that fitted the budgets, and whose backups were restored
      * @param versions those that the restored buckets have in the target
      * @param read those that were read and match their checksums
+     * @param partial those that exceed the budget, and of which one part was read and matches
      * @param archived those that an archive class kept from being read
      * @param bytes of the backups and versions that were read
      * @param timeToServe from the start until the restored buckets could be read
@@ -39,29 +40,25 @@ public record RecoveryTest(String id, String target, Instant begun, JobState sta
      * @param backupFailures the first of those that are backups
      * @param objectFailures the first of those that are versions
      */
-    public record Findings(int buckets, int restored, long versions, long read, long archived, long bytes,
+    public record Findings(int buckets, int restored, long versions, long read, long partial, long archived, long bytes,
             Optional<Duration> timeToServe, long failures, List<String> backupFailures, List<String> objectFailures) {
-        static final Findings NONE = new Findings(0, 0, 0, 0, 0, 0, Optional.empty(), 0, List.of(), List.of());
+        static final Findings NONE = new Findings(0, 0, 0, 0, 0, 0, 0, Optional.empty(), 0, List.of(), List.of());
 
         public List<String> firstFailures() {
             return Stream.concat(backupFailures.stream(), objectFailures.stream()).toList();
         }
     }
 
-    /**
-     * The last test of one bucket in one target.
-     *
-     * @param cursor the ID of the last pack that was read; the next test continues after it
-     */
-    public record BucketResult(Instant at, long versions, long read, long failures, long cursor) {}
+    /** The last test of one bucket in one target, and where the next one continues. */
+    public record BucketResult(Instant at, long versions, long read, long failures, ObjectSample.Cursor cursor) {}
 
     @Override
-    public RecoveryTest withState(JobState next, Optional<String> why) {
-        return new RecoveryTest(id, target, begun, next, why, findings);
+    public RecoveryTestJob withState(JobState next, Optional<String> why) {
+        return new RecoveryTestJob(id, target, begun, next, why, findings);
     }
 
-    RecoveryTest withFindings(Findings more) {
-        return new RecoveryTest(id, target, begun, state, problem, more);
+    RecoveryTestJob withFindings(Findings more) {
+        return new RecoveryTestJob(id, target, begun, state, problem, more);
     }
 
     /** Returns why the test has failed. Coverage that a budget or an archive class has limited is no failure. */
@@ -76,14 +73,16 @@ public record RecoveryTest(String id, String target, Instant begun, JobState sta
         }
         return ended.with(AuditClaims.BACKUPS_RESTORED, assessBackups()).with(AuditClaims.OBJECTS_READ,
                 findings.objectFailures.isEmpty()
-                        ? new Result.Passed(begun, findings.read, findings.versions - findings.archived)
+                        ? new Result.Passed(begun, findings.read + findings.partial,
+                                findings.versions - findings.archived)
                         : new Result.Failed(findings.objectFailures.getFirst() + "; run: spillway target audit "
                                 + NamespaceName.local(target)));
     }
 
     public RecoveryTestAnswer toAnswer(Instant now) {
         return new RecoveryTestAnswer(id, NamespaceName.local(target), begun, WorkState.of(state), problem.orElse(null),
-                findings.buckets, findings.restored, findings.versions, findings.read, findings.archived,
+                findings.buckets, findings.restored, findings.versions, findings.read, findings.partial,
+                findings.archived,
                 findings.bytes, findings.timeToServe.map(Duration::toMillis).orElse(null), findings.failures,
                 findings.firstFailures(), AssessmentAnswer.of(assess(now)));
     }

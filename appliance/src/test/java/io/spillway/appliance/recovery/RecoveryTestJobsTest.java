@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class RecoveryTestsTest {
+class RecoveryTestJobsTest {
     private static final Instant DUE = Instant.parse("2027-01-12T00:00:00Z");
 
     @ParameterizedTest
@@ -18,10 +18,10 @@ class RecoveryTestsTest {
             "RUNNING, 100, 101, false", "PAUSED, 100, 101, true"})
     void aTestIsOverdueADayAfterItWasDueUnlessItHasJustBegun(JobState state, int begunHours, int nowHours,
             boolean overdue) {
-        var open = new RecoveryTest("id", "cold", DUE.plus(Duration.ofHours(begunHours)), state, Optional.empty(),
-                RecoveryTest.Findings.NONE);
+        var open = new RecoveryTestJob("id", "cold", DUE.plus(Duration.ofHours(begunHours)), state, Optional.empty(),
+                RecoveryTestJob.Findings.NONE);
 
-        assertThat(RecoveryTests
+        assertThat(RecoveryTestJobs
                 .describeDelay(Optional.of(DUE), Optional.of(open), DUE.plus(Duration.ofHours(nowHours))).get()
                 .isPresent()).isEqualTo(overdue);
     }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-import io.spillway.appliance.recovery.RecoveryTest.BucketResult;
+import io.spillway.appliance.recovery.RecoveryTestJob.BucketResult;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.alarm.AlarmSubject;
@@ -37,16 +38,16 @@ import io.spillway.tier.restore.RestoreException;
 import io.spillway.tiering.targets.TargetRequest;
 
 /** Tests the recovery from each target, on schedule and on request, one target at a time. */
-public final class RecoveryTests extends JobRunner<RecoveryTest> {
+public final class RecoveryTestJobs extends JobRunner<RecoveryTestJob> {
     public static final Duration CHECK_INTERVAL = Duration.ofSeconds(20);
-    private static final RowCodec<RecoveryTest> JOBS = RowLayout.RECOVERY_TEST
-            .of((_, row) -> Cbor.decodeBase64(row, RecoveryTest.class), Cbor::encodeBase64);
+    private static final RowCodec<RecoveryTestJob> JOBS = RowLayout.RECOVERY_TEST
+            .of((_, row) -> Cbor.decodeBase64(row, RecoveryTestJob.class), Cbor::encodeBase64);
     private static final RowCodec<BucketResult> BUCKETS = RowLayout.RECOVERY_TEST_BUCKET
             .of((_, row) -> Cbor.decodeBase64(row, BucketResult.class), Cbor::encodeBase64);
     private static final RowCodec<Schedule> SCHEDULES = RowLayout.RECOVERY_TEST_SCHEDULE
             .of((_, row) -> Cbor.decodeBase64(row, Schedule.class), Cbor::encodeBase64);
-    /** This keeps a year of weekly tests of two targets, for the report. */
-    private static final int MAX_FINISHED_JOBS = 110;
+    /** Of each target, this many passed tests are kept for the report, which is a year of them, and as many others. */
+    private static final int TESTS_KEPT = 60;
     /** A failed test is repeated after this time, and a test that has not ended by then is overdue. */
     private static final Duration DAY = Duration.ofDays(1);
     /** A short outage, or a bucket that is deleted meanwhile, must not fail a test. Each attempt has the whole budget. */
@@ -62,8 +63,8 @@ public final class RecoveryTests extends JobRunner<RecoveryTest> {
      */
     record Schedule(Instant since, Optional<String> failure) {}
 
-    public RecoveryTests(RecoveryTrial.Ports ports, TargetRecords records, Host host) {
-        super("recovery test", JOBS, MAX_FINISHED_JOBS, host);
+    public RecoveryTestJobs(RecoveryTrial.Ports ports, TargetRecords records, Host host) {
+        super("recovery test", JOBS, Integer.MAX_VALUE, host);
         this.ports = ports;
         this.records = records;
     }
@@ -89,8 +90,9 @@ public final class RecoveryTests extends JobRunner<RecoveryTest> {
         return list().stream()
                 .filter(test -> test.state().isOver() && test.state() != JobState.CANCELLED
                         && targets.contains(test.target()))
-                .collect(Collectors.toMap(RecoveryTest::target, test -> test.assess(host().clock().instant()).holds(),
-                        (newest, _) -> newest));
+                .collect(
+                        Collectors.toMap(RecoveryTestJob::target, test -> test.assess(host().clock().instant()).holds(),
+                                (newest, _) -> newest));
     }
 
     /** Returns when the target's next test is due; empty if none is scheduled. */
@@ -104,21 +106,23 @@ public final class RecoveryTests extends JobRunner<RecoveryTest> {
     }
 
     /** Begins a test, or returns the one that the target already has. */
-    public synchronized RecoveryTest begin(String target) throws JobRefusedException, ObjectStoreException {
+    public synchronized RecoveryTestJob begin(String target) throws JobRefusedException, ObjectStoreException {
         ports.engine().directory().levels().require(FormatLevel.V27, "a recovery test");
         if (!targets().contains(target)) {
             throw new JobRefusedException("this appliance writes to no target \"" + NamespaceName.local(target)
                     + "\"; see: spillway target list");
         }
-        Optional<RecoveryTest> open = findOpen(target);
+        Optional<RecoveryTestJob> open = findOpen(target);
         Instant now = host().clock().instant();
+        pruneHistory(now);
         return open.isPresent()
                 ? open.get()
-                : add(new RecoveryTest(HexId.timeOrdered(now.toEpochMilli(), ThreadLocalRandom.current()), target, now,
-                        JobState.RUNNING, Optional.empty(), RecoveryTest.Findings.NONE), Integer.MAX_VALUE);
+                : add(new RecoveryTestJob(HexId.timeOrdered(now.toEpochMilli(), ThreadLocalRandom.current()), target,
+                        now,
+                        JobState.RUNNING, Optional.empty(), RecoveryTestJob.Findings.NONE), Integer.MAX_VALUE);
     }
 
-    private Optional<RecoveryTest> findOpen(String target) {
+    private Optional<RecoveryTestJob> findOpen(String target) {
         return list().stream().filter(test -> test.target().equals(target) && !test.state().isOver()).findFirst();
     }
 
@@ -143,7 +147,7 @@ public final class RecoveryTests extends JobRunner<RecoveryTest> {
                 schedules.put(target, new Schedule(now, Optional.empty()));
             }
             Optional<Instant> due = nextTest(target).filter(time -> !time.isAfter(now));
-            Optional<RecoveryTest> open = findOpen(target);
+            Optional<RecoveryTestJob> open = findOpen(target);
             if (due.isPresent() && open.isEmpty() && !wasCancelledWithinADay(target, now)) {
                 open = Optional.of(begin(target));
             }
@@ -158,7 +162,7 @@ public final class RecoveryTests extends JobRunner<RecoveryTest> {
     }
 
     /** A test that has just begun is not late, even if the appliance was off when it was due. */
-    static Supplier<Optional<String>> describeDelay(Optional<Instant> due, Optional<RecoveryTest> open,
+    static Supplier<Optional<String>> describeDelay(Optional<Instant> due, Optional<RecoveryTestJob> open,
             Instant now) {
         return () -> due
                 .filter(time -> time.plus(DAY).isBefore(now)
@@ -191,7 +195,7 @@ public final class RecoveryTests extends JobRunner<RecoveryTest> {
 
     /** One test at a time bounds the scratch space and the memory. */
     @Override
-    protected boolean mayStart(RecoveryTest job) {
+    protected boolean mayStart(RecoveryTestJob job) {
         return runs().isEmpty();
     }
 
@@ -201,22 +205,50 @@ public final class RecoveryTests extends JobRunner<RecoveryTest> {
     }
 
     @Override
-    protected PeriodicTask.Work createStep(JobRun<RecoveryTest> run) {
+    protected PeriodicTask.Work createStep(JobRun<RecoveryTestJob> run) {
         var attempts = new AtomicInteger();
         return () -> {
             String target = run.job().target();
-            RecoveryTest ended = runTrial(run, target);
+            RecoveryTestJob ended = runTrial(run, target);
             if (ended.state() == JobState.FAILED && attempts.incrementAndGet() < MAX_ATTEMPTS) {
                 throw new IOException(ended.problem().orElseThrow());
             }
             run.throttle().throwIfStopped();
-            SCHEDULES.in(host().stateStore()).put(target, new Schedule(host().clock().instant(), ended.failure()));
-            setAlarm(target, ended.failure().map("has failed: "::concat));
+            conclude(ended);
             run.checkpoint(_ -> ended);
         };
     }
 
-    private RecoveryTest runTrial(JobRun<RecoveryTest> run, String target) throws ObjectStoreException {
+    /** Stores the target's next due time and alarm, and has new damage examined and repaired. */
+    private void conclude(RecoveryTestJob test) throws ObjectStoreException {
+        String target = test.target();
+        Optional<String> before = SCHEDULES.in(host().stateStore()).find(target).flatMap(Schedule::failure);
+        // A test that could not repeat what had failed does not end the alarm.
+        boolean unsettled = (test.findings().restored() == 0 && test.findings().buckets() > 0)
+                || bucketResults(target).values().stream().anyMatch(bucket -> bucket.failures() > 0);
+        Optional<String> failure = test.failure().or(() -> before.filter(_ -> unsettled));
+        if (test.findings().failures() > 0) {
+            ports.engine().markPacksSuspect(target);
+            if (before.isEmpty()) {
+                var _ = ports.engine().auditor().requestAudit(target);
+            }
+        }
+        SCHEDULES.in(host().stateStore()).put(target, new Schedule(host().clock().instant(), failure));
+        setAlarm(target, failure.map("has failed: "::concat));
+    }
+
+    /** Passes are counted apart, so that no number of them pushes a failure out of the report. */
+    private void pruneHistory(Instant now) throws ObjectStoreException {
+        Map<List<Object>, Integer> kept = new HashMap<>();
+        for (RecoveryTestJob test : list()) {
+            if (test.state().isOver()
+                    && kept.merge(List.of(test.target(), test.assess(now).holds()), 1, Integer::sum) >= TESTS_KEPT) {
+                remove(test.id());
+            }
+        }
+    }
+
+    private RecoveryTestJob runTrial(JobRun<RecoveryTestJob> run, String target) throws ObjectStoreException {
         var trial = new RecoveryTrial(ports, target, bucketResults(target), findings -> {
             run.throttle().throwIfStopped();
             run.report(test -> test.withFindings(findings));
