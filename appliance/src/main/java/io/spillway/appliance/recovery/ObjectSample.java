@@ -1,7 +1,6 @@
 package io.spillway.appliance.recovery;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -191,21 +190,17 @@ record ObjectSample(RecoveryTrial.RestoredStore store, Target target, Consumer<S
 
     private Totals verify(ContainerEntry bucket, ObjectStat version, Opener opener, Optional<ByteRange> range)
             throws IOException, ObjectStoreException {
-        long bytes = 0;
+        long bytes = range.map(ByteRange::length).orElse(version.size());
         try (ObjectContent content = opener.open()) {
             boolean whole = range.isEmpty();
             range.ifPresent(part -> content.select(
                     new ByteRange(part.offset(), Math.min(part.length(), content.stat().size() - part.offset()))));
-            ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(version.size(), 1, ObjectContent.PREFERRED_BUFFER));
-            for (int count = 0; count >= 0; count = content.read(buffer.clear())) {
-                bytes += count;
-                heartbeat.run();
-            }
+            content.verify(heartbeat);
             return new Totals(0, whole ? 1 : 0, whole ? 0 : 1, 0, 0, bytes);
         } catch (ObjectStoreException.Archived _) {
-            return new Totals(0, 0, 0, 1, 0, bytes);
+            return new Totals(0, 0, 0, 1, 0, 0);
         } catch (ObjectStoreException.Shredded _) {
-            return new Totals(-1, 0, 0, 0, 0, bytes);
+            return new Totals(-1, 0, 0, 0, 0, 0);
         } catch (ObjectStoreException.Damaged | ObjectStoreException.NoSuchVersion e) {
             failed.accept(Shell.quote(bucket.name().localName() + "/" + version.ref().key().value())
                     + " cannot be read: " + e.getMessage());

@@ -99,7 +99,7 @@ public final class FolderExport implements Transfer {
         }
         List<Notice> notices = new ArrayList<>();
         if (bucket.past().isPresent()) {
-            notices.addAll(describeMoment(bucket.past().get()));
+            notices.add(describeMoment(bucket.past().get()));
         }
         if (empty) {
             notices.add(new Notice(request.source() + request.asOf().map(moment -> " had no objects at " + moment)
@@ -108,15 +108,10 @@ public final class FolderExport implements Transfer {
         return notices;
     }
 
-    private static List<Notice> describeMoment(BucketAsOf past) throws ObjectStoreException {
-        BucketAsOf.Coverage coverage = past.requireCovered();
-        Notice source = new Notice("The objects are those of " + past.moment() + (coverage.logged()
+    private static Notice describeMoment(BucketAsOf past) throws ObjectStoreException {
+        return new Notice("The objects are those of " + past.moment() + (past.requireCovered().logged()
                 ? ", from the bucket's history."
                 : ", from the bucket's versions."), false);
-        return coverage.ambiguous()
-                ? List.of(source, new Notice("The clock was wrong around this moment, so the times of the changes near"
-                        + " it are estimates. The export has a state that existed, but maybe at another time.", true))
-                : List.of(source);
     }
 
     /** The free space of the destination. */

@@ -36,7 +36,12 @@ record ClusterBucketAsOf(ClusterReads store, ContainerName name, Instant moment)
             throw new ObjectStoreException.OutsideHistory(moment + " is in the future; name an earlier time");
         }
         PastVersions.Reach reach = read("", "", 1).reach();
-        return new Coverage(reach.source() == PastVersions.Source.HISTORY, reach.ambiguous());
+        if (reach.ambiguous()) {
+            throw new ObjectStoreException.OutsideHistory(("the clock was wrong around %s, so the state of that moment"
+                    + " is not known; for the nearest times that are, run: spillway bucket rollback %s --plan --to %s")
+                    .formatted(moment, name.localName(), moment));
+        }
+        return new Coverage(reach.source() == PastVersions.Source.HISTORY);
     }
 
     private PastVersions read(String prefix, String after, int limit) throws ObjectStoreException {

@@ -54,6 +54,7 @@ class CopiesAndMovesTest extends ProtectedScenario {
     @Test
     void aRunMovesWhatWasBeingCopied() throws Exception {
         RunReport report = runDuringCopy(protect(BOTH, ALL), () -> assertDoesNotThrow(() -> node.settle(now())));
+        round();
 
         assertThat(node.engine().awaitRunMoves("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
         assertThat(node.candidate("k").local()).isFalse();

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Tests rollbacks where dates or versions do not tell what happened. */
 class HistoryOrderTest extends ProtectedScenario {
@@ -74,6 +75,8 @@ class HistoryOrderTest extends ProtectedScenario {
         try (RollbackJobs jobs = rollbacks()) {
             assertThat(jobs.clockWarning(job.selection()).orElseThrow()).contains("clock was wrong", "ambiguous");
         }
+        assertThatThrownBy(() -> node.cluster().batchReads().asOf(TestNode.BUCKET, corrected).requireCovered())
+                .hasMessageContaining("clock was wrong");
         assertThat(history().findUncertainPeriod(bucket, now().plus(ahead))).isEmpty();
         assertThat(contents()).isEqualTo(second);
         rollBack(early);

@@ -25,13 +25,12 @@ public interface BucketAsOf {
      * How well a moment is known.
      *
      * @param logged false if the bucket has no history, and the moment is derived from its versions
-     * @param ambiguous whether the clock was wrong around the moment, so that the times of changes are estimates
      */
-    record Coverage(boolean logged, boolean ambiguous) {}
+    record Coverage(boolean logged) {}
 
     Instant moment();
 
-    /** Checks that the moment can be read, and is not in the future. */
+    /** Checks that the moment can be read, and is neither in the future nor near a fault of the clock. */
     Coverage requireCovered() throws ObjectStoreException;
 
     /** Lists the keys with a prefix behind {@code after}. It looks at {@code limit} keys first, and may return more. */
