@@ -9,6 +9,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
+import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.history.LaterWrites;
@@ -79,6 +80,44 @@ class RecoveryPointTest extends ProtectedScenario {
                 .allMatch(write -> write.obstacle().isEmpty());
         assertThat(contents()).containsAllEntriesOf(arrived);
         assertThat(node.cluster().directory().recount(bucket)).isEqualTo(Usage.NONE);
+    }
+
+    @Test
+    void theUploadOfALostWriteIsNotResumed() throws Exception {
+        protect(BOTH);
+        var uploading = new CountDownLatch(1);
+        var lost = new CountDownLatch(1);
+        faults.onPut((store, key, source, condition, journal) -> {
+            if (!key.value().contains("/backups/")) {
+                uploading.countDown();
+                assertDoesNotThrow(() -> lost.await());
+            }
+            if (lost.getCount() == 0) {
+                throw new CloudException.AccessDenied("the node is gone");
+            }
+            return store.put(key, source, condition, journal);
+        });
+        var _ = moment();
+        node.put("pack", bytes(1, SMALL));
+        try (var threads = Executors.newCachedThreadPool()) {
+            try {
+                var _ = threads.submit(() -> {
+                    round();
+                    return null;
+                });
+                assertThat(uploading.await(1, TimeUnit.MINUTES)).isTrue();
+                assertThat(node.directory().transitions().openIntents(bucket, Optional.empty(), 1)).isNotEmpty();
+                assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
+            } finally {
+                lost.countDown();
+            }
+        }
+        node.close();
+
+        var _ = LostNode.of(folder, clock).restore();
+        node = open();
+
+        assertThat(node.directory().transitions().openIntents(bucket, Optional.empty(), 1)).isEmpty();
     }
 
     private void changeRandomly(Random random) throws Exception {

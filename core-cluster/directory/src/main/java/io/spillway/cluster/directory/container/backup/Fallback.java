@@ -12,6 +12,7 @@ import io.spillway.cluster.api.history.ProtectionQueue.Standing;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.restore.RebuildResult;
+import io.spillway.cluster.directory.container.Ids;
 import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.container.history.HistoryBatches;
 import io.spillway.cluster.directory.container.history.HistoryLog;
@@ -20,6 +21,7 @@ import io.spillway.cluster.directory.container.history.LaterWriteTable;
 import io.spillway.cluster.directory.container.history.ProtectionRow;
 import io.spillway.cluster.directory.container.history.Rollbacks;
 import io.spillway.cluster.directory.container.history.UnprotectedTable;
+import io.spillway.cluster.directory.container.move.IntentCommands;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionRow.Placement;
 import io.spillway.cluster.directory.container.version.VersionRow.RowTable;
@@ -81,7 +83,10 @@ final class Fallback {
             LaterWriteTable.noteDeletes(tx, absent, first - 1);
             LaterWriteTable.returnTo(tx, keys, first - 1, fallback::isLost, MISSING_VOLUME_GRACE_MILLIS, changed::add);
             // The bucket no longer has these writes, so its protection lacks nothing without them.
-            fallback.lostWrites.forEach(version -> UnprotectedTable.remove(tx, version));
+            for (byte[] version : fallback.lostWrites) {
+                UnprotectedTable.remove(tx, version);
+                IntentCommands.abandonMove(tx, Ids.toVersionId(version));
+            }
         }
         HistoryBatches.markMissingBatches(tx, volumes);
         return Optional.of(new RebuildResult.Protected(Optional.of(Instant.ofEpochMilli(point)).filter(_ -> hasPoint),
