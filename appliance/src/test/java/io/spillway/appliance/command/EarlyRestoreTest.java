@@ -137,7 +137,7 @@ class EarlyRestoreTest extends DisasterScenario {
         assertThat(restoreEarly().code()).isZero();
 
         try (Appliance node = serve(); S3Client s3 = s3(node)) {
-            assertThat(run(node, "job wait restore").code()).isNotZero();
+            assertThat(run(node, "job wait restore").code()).isEqualTo(ExitCode.PARTLY);
             assertThat(run(node, "job show restore").out().replaceAll("\\s+", " "))
                     .contains("checksum mismatch", "the bytes of 1 object");
             assertThat(s3.listObjectsV2(list -> list.bucket("second")).contents()).extracting(S3Object::key)
