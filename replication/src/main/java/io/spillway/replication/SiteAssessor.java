@@ -130,7 +130,8 @@ final class SiteAssessor {
         List<String> lost = Stream.concat(findLostObjects(site).stream(),
                 atSecondary.buckets().stream().filter(bucket -> compared.contains(bucket.name()))
                         .flatMap(bucket -> bucket.problems().stream()
-                                .map(problem -> describeLost(bucket.name(), "site " + site.name(), problem))))
+                                .map(problem -> describeLost(bucket.name(), "site " + site.name(), problem,
+                                        /* atSecondary= */ true))))
                 .toList();
         List<String> refused = coverage(site).map(Coverage::refused).orElse(List.of());
         Assessment start = SiteClaims.ofVerification(depth).assess(report.at());
@@ -155,13 +156,18 @@ final class SiteAssessor {
         return replicator.replicatedBuckets().containers().stream()
                 .filter(bucket -> replicated.contains(bucket.name().value()))
                 .flatMap(bucket -> context.findLost(bucket)
-                        .map(problem -> describeLost(bucket.name().value(), "this site", problem)).stream())
+                        .map(problem -> describeLost(bucket.name().value(), "this site", problem,
+                                /* atSecondary= */ site.role() == Role.FOLLOWS))
+                        .stream())
                 .toList();
     }
 
-    private static String describeLost(String bucket, String where, String problem) {
+    /** The primary's copy of what the secondary has lost may be the only one, so nobody is told to delete it. */
+    private static String describeLost(String bucket, String where, String problem, boolean atSecondary) {
         return "in bucket " + bucket + " at " + where + ", " + problem + " (spillway object lost at " + where
-                + " lists all; delete them at the primary, or upload them again)";
+                + " lists all; " + (atSecondary
+                        ? "upload them again at the primary)"
+                        : "upload them again, or delete them)");
     }
 
     private Assessment assessScope(Assessment start, Site site, int replicated) {

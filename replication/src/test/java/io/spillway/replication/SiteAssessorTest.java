@@ -36,7 +36,10 @@ class SiteAssessorTest extends TwoSites {
         Files.write(chunk, damaged);
 
         assertThat(a.pair().drill(List.of(), Depth.FULL).assessment().unmet()).contains(SiteClaims.BUCKETS_WORK);
-        assertThat(a.pair().assess(a.pair().verify(), Depth.FULL).unmet()).contains(SiteClaims.NONE_LOST);
+        var verified = a.pair().assess(a.pair().verify(), Depth.FULL);
+        assertThat(verified.unmet()).contains(SiteClaims.NONE_LOST);
+        assertThat(verified.result(SiteClaims.NONE_LOST).toString()).contains("upload them again at the primary")
+                .doesNotContain("delete");
         var first = a.pair().drill(List.of());
         assertThat(first.assessment().result(SiteClaims.OBJECTS_READ))
                 .isEqualTo(new Result.Passed(first.report().at(), 500, 501));
