@@ -259,6 +259,8 @@ class WriteOrderTest extends TwoSites {
         assertThat(b.pair().rules().unordered()).containsExactly(BUCKET);
         assertThatThrownBy(() -> b.pair().changeOrder(List.of("*"), List.of("typo")))
                 .hasMessageContaining("no bucket typo");
+        assertThatThrownBy(() -> b.pair().changeOrder(List.of("typo"), List.of()))
+                .hasMessageContaining("no bucket typo");
         b.pair().changeOrder(List.of("pho*"), List.of());
         await("both sites order it", () -> a.pair().rules().unordered().isEmpty());
     }

@@ -61,10 +61,14 @@ public final class StoredRules {
     /**
      * Orders the buckets that match a pattern, and then lets the named ones off.
      *
-     * @throws IOException if one of those does not exist; nothing changes then
+     * @throws IOException if one of those does not exist, or if a mistyped name would leave a bucket unordered; nothing
+     *     changes then
      */
     public void changeOrder(List<String> strict, List<String> unordered) throws IOException {
-        for (String name : unordered) {
+        List<String> before = current.unordered();
+        Stream<String> ordered = strict.stream()
+                .filter(name -> !before.isEmpty() && !name.contains("*") && !before.contains(name));
+        for (String name : Stream.concat(ordered, unordered.stream()).toList()) {
             if (context.directory().findContainer(new ContainerName(context.namespace().qualify(name))).isEmpty()) {
                 throw new IOException("there is no bucket " + name + "; spillway bucket list shows the names");
             }
