@@ -135,9 +135,8 @@ public record SiteAnswer(Role role, @Nullable String name, @Nullable String endp
     @Serdeable
     public record ProofAnswer(Instant at, String site, boolean equal, @Nullable String compared,
             List<ProvenAnswer> buckets, @Nullable AssessmentAnswer assessment) {
-        /** The disks are not read, which would take days. */
-        public static final String COMPARED = "directory entries and their checksums; site drill reads a sample of the"
-                + " bytes";
+        /** By default the disks are not read, which would take days. */
+        public static final String COMPARED = "directory entries and their checksums; --depth also reads the bytes";
     }
 
     /**

@@ -228,7 +228,9 @@ public final class SiteCommand extends ConsoleCommand {
                 confirmation.require(consequences);
             }
             answer.print(client, SiteCalls.replicate(buckets),
-                    site -> "site " + site.name() + " gets the buckets " + String.join(", ", site.patterns())
+                    site -> "site " + site.name() + " gets the buckets " + (site.patterns().isEmpty()
+                            ? "that policies select"
+                            : String.join(", ", site.patterns()))
                             + "; see the progress with: spillway site status\n" + formatUnordered(site)
                             + formatRetained(site));
         }

@@ -59,7 +59,8 @@ public record LaterWriteReview(Readability readability, FormatLevels levels) {
         for (LaterWrite left : writes.list(bucket.ref(), selected.getFirst().id() - 1, PAGE_SIZE)) {
             obstacles.putIfAbsent(left.id(), decision == Decision.TAKE && left.kind() == LaterWrites.Kind.CONFLICT
                     ? "a client has changed the key since the restore; --replace takes it nevertheless"
-                    : "a version of the key is locked");
+                    : "a version of the key is locked"
+                            + (decision == Decision.DISCARD ? "; take it, or wait until the lock ends" : ""));
         }
         return new Page(selected.stream()
                 .map(write -> new Settled(write, Optional.ofNullable(obstacles.get(write.id())))).toList(), next);
