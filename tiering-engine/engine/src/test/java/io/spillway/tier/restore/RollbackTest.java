@@ -35,6 +35,8 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.ObjectWriter.CopyRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.directory.DivergentChange;
+import io.spillway.cluster.directory.Section;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.protect.Rollback;
@@ -180,6 +182,21 @@ class RollbackTest extends ProtectedScenario {
 
         assertThat(contentsAt(moment)).isEqualTo(before);
         store().delete(node.context(), TestNode.ref("a").atVersion(first), WriteCondition.ALWAYS);
+        assertThatThrownBy(() -> contentsAt(moment)).hasMessageContaining("complete only from");
+    }
+
+    @Test
+    void versioningTakenFromAFormerPrimaryTellsNoMomentBeforeIt() throws Exception {
+        node.put("a", bytes(1, 100));
+        Instant moment = moment();
+        node.delete("a");
+        var versioned = new Section.Settings(Versioning.ENABLED, Optional.empty(), Tags.NONE, Optional.empty(),
+                List.of(), Optional.empty(), Optional.empty(), Optional.empty());
+        var _ = node.cluster().directory().stream().applyDivergent(bucket,
+                new DivergentChange(1, DivergentChange.Kind.SETTINGS, 0, now(), Optional.empty(), VersionId.NULL,
+                        Optional.empty(), Optional.of(versioned), /* unmerged= */ false),
+                DivergentChange.Scope.ALL);
+
         assertThatThrownBy(() -> contentsAt(moment)).hasMessageContaining("complete only from");
     }
 

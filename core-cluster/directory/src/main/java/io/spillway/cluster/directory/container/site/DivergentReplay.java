@@ -6,6 +6,7 @@ import java.util.Optional;
 import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectLock;
@@ -95,11 +96,18 @@ public final class DivergentReplay {
     /** Object lock needs versioning; without it an overwrite would destroy a locked version. */
     private static void enableLocking(Transaction tx, ObjectLock.Settings locking) {
         if (tx.header().locking == null) {
-            VersionGaps.beginRecordingMarkers(tx, Versioning.ENABLED);
-            tx.header().versioning = Versioning.ENABLED;
+            setVersioning(tx, Versioning.ENABLED);
             tx.header().locking = locking;
             tx.recordSettings();
         }
+    }
+
+    /** Below format level 27 some replicas may note no gap here, and all must write the same rows. */
+    private static void setVersioning(Transaction tx, Versioning next) {
+        if (tx.header().level.isAtLeast(FormatLevel.V27)) {
+            VersionGaps.noteVersioning(tx, next);
+        }
+        tx.header().versioning = next;
     }
 
     private static Outcome replaySettings(Transaction tx, Section.Settings settings, DivergentChange.Scope scope) {
@@ -110,8 +118,7 @@ public final class DivergentReplay {
         Header header = tx.header();
         settings.locking().ifPresent(locking -> header.locking = locking);
         if (header.locking == null && settings.versioning() != Versioning.OFF) {
-            VersionGaps.beginRecordingMarkers(tx, settings.versioning());
-            header.versioning = settings.versioning();
+            setVersioning(tx, settings.versioning());
         }
         header.maxObjects = settings.mostObjects().orElse(null);
         header.maxBytes = settings.mostBytes().orElse(null);
