@@ -186,6 +186,18 @@ class RollbackTest extends ProtectedScenario {
     }
 
     @Test
+    void anEditInPlaceWhileVersioningIsSuspendedEndsTheReachOfVersions() throws Exception {
+        store().setVersioning(node.context(), TestNode.BUCKET, Versioning.SUSPENDED);
+        node.put("a", bytes(1, 100));
+        Instant moment = moment();
+        store().copy(node.context(), new CopyRequest(TestNode.ref("a"), TestNode.BUCKET, new ObjectKey("a"),
+                Optional.of(new ObjectAttributes(Map.of(), Map.of("mode", "644"))), Set.of(), Optional.empty(),
+                WriteCondition.ALWAYS));
+
+        assertThatThrownBy(() -> contentsAt(moment)).hasMessageContaining("complete only from");
+    }
+
+    @Test
     void versioningTakenFromAFormerPrimaryTellsNoMomentBeforeIt() throws Exception {
         node.put("a", bytes(1, 100));
         Instant moment = moment();

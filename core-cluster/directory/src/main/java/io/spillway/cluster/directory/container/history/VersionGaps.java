@@ -48,6 +48,13 @@ public final class VersionGaps {
         }
     }
 
+    /** While versioning is suspended, an edit of a null version leaves no trace of its earlier metadata. */
+    public static void noteEdited(Transaction tx, VersionRow version) {
+        if (recordsMarkers(tx)) {
+            noteDestroyed(tx, version);
+        }
+    }
+
     /** Must be called before versioning changes. While it was off, overwrites and deletes left no trace. */
     public static void noteVersioning(Transaction tx, Versioning next) {
         Header header = tx.header();

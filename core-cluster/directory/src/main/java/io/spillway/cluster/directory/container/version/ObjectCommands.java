@@ -33,6 +33,7 @@ import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.container.history.HistoryBatches;
 import io.spillway.cluster.directory.container.history.HistoryLog;
 import io.spillway.cluster.directory.container.history.ProtectionRow;
+import io.spillway.cluster.directory.container.history.VersionGaps;
 import io.spillway.cluster.directory.container.location.MetachunkTable;
 import io.spillway.cluster.directory.container.location.MetachunkTable.Extent;
 import io.spillway.cluster.directory.container.move.IntentTable;
@@ -232,6 +233,7 @@ public final class ObjectCommands {
         }
         ObjectVersion expected = VersionTable.findCurrent(tx.file(), command.key()).orElseThrow();
         HistoryLog.beforeEdit(tx, current.get());
+        VersionGaps.noteEdited(tx, current.get());
         VersionTable.replaceAttributes(tx, current.get(), expected, command.attributes(), command.tags());
         tx.recordChange(Change.Kind.ATTRIBUTES, current.get());
         return new Outcome.Written(command.expected(), tx.date(), tx.publicId(command.expected()));
@@ -256,6 +258,7 @@ public final class ObjectCommands {
             return new Outcome.Refused(new Refusal.VersionStays());
         }
         HistoryLog.beforeEdit(tx, current.get());
+        VersionGaps.noteEdited(tx, current.get());
         VersionTable.editAttributes(tx, current.get(), _ -> command.attributes());
         VersionTable.reindexFileTimes(tx, current.get(), command.attributes());
         tx.recordChange(Change.Kind.ATTRIBUTES, current.get());
