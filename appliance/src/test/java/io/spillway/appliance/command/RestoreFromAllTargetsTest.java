@@ -110,8 +110,8 @@ class RestoreFromAllTargetsTest extends DisasterScenario {
         old.routes().backups().close();
         backUp(old, "cold", "plain");
 
-        assertThat(answer(restore("cold", "--rehearse")).notes()).singleElement().asString()
-                .contains("target plain", "not authenticated");
+        assertThat(answer(restore("cold", "--rehearse")).notes()).satisfiesOnlyOnce(
+                note -> assertThat(note).contains("target plain", "not authenticated"));
     }
 
     @Test

@@ -154,7 +154,7 @@ class SharedTargetLossesTest extends SharedTargetScenario {
         primary.put("hot-2", "large", new byte[300_000]);
         assertThat(leading.assess(leading.verify()).accepting(UNREPLICATED).holds()).isTrue();
         assertThat(leading.drill(UNREPLICATED).assessment().result(SiteClaims.OBJECTS_READ))
-                .isInstanceOfSatisfying(Result.Passed.class, sample -> assertThat(sample.checked()).isBetween(2L, 11L))
+                .isInstanceOfSatisfying(Result.Passed.class, sample -> assertThat(sample.checked()).isEqualTo(14L))
                 .extracting("total").isEqualTo(14L);
 
         for (Path chunk : files("b/data/volume", "")) {
