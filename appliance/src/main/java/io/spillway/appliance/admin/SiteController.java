@@ -66,12 +66,13 @@ import org.jspecify.annotations.Nullable;
 public class SiteController {
     private final Optional<SitePairs> sitePairs;
     private final SiteHistory history;
-    private final ClusterNode node;
-    private final OpenTargets targets;
-    private final TargetRecords targetRecords;
+    private final Optional<ClusterNode> node;
+    private final Optional<OpenTargets> targets;
+    private final Optional<TargetRecords> targetRecords;
 
-    SiteController(Optional<SitePairs> sitePairs, SiteHistory history, ClusterNode node, OpenTargets targets,
-            TargetRecords targetRecords) {
+    SiteController(Optional<SitePairs> sitePairs, SiteHistory history, Optional<ClusterNode> node,
+            Optional<OpenTargets> targets,
+            Optional<TargetRecords> targetRecords) {
         this.sitePairs = sitePairs;
         this.node = node;
         this.targets = targets;
@@ -262,15 +263,18 @@ public class SiteController {
 
     private Optional<NewerBackups> captureSecondary() {
         return pair().flatMap(SitePair::status).filter(status -> status.site().role() == SealedSite.Role.FOLLOWS)
-                .map(status -> NewerBackups.capture(node.directory(), status));
+                .map(status -> NewerBackups.capture(node.orElseThrow().directory(), status));
     }
 
     private NewerBackupsAnswer compare(NewerBackups secondary) throws InterruptedException {
         return secondary.compare(
-                targetRecords.list().stream().map(TargetRecord::name).filter(RequestNamespace::contains).toList(),
-                (name, cluster) -> ClusterBackups.list(targets.findReadOnly(name).or(() -> targets.find(name))
-                        .orElseThrow(() -> new IOException("this site cannot open it; see spillway target list"))
-                        .store(), cluster),
+                targetRecords.orElseThrow().list().stream().map(TargetRecord::name).filter(RequestNamespace::contains)
+                        .toList(),
+                (name, cluster) -> ClusterBackups
+                        .list(targets.orElseThrow().findReadOnly(name).or(() -> targets.orElseThrow().find(name))
+                                .orElseThrow(
+                                        () -> new IOException("this site cannot open it; see spillway target list"))
+                                .store(), cluster),
                 NewerBackups.TIMEOUT);
     }
 
