@@ -66,6 +66,7 @@
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>auth</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>aws-core</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>regions</artifactId></dependency>
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>retries-spi</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>sdk-core</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.micronaut</groupId><artifactId>micronaut-context</artifactId></dependency>
@@ -87,6 +88,7 @@
     <dependency><groupId>io.micronaut.serde</groupId><artifactId>micronaut-serde-api</artifactId></dependency>
     <dependency><groupId>io.swagger.core.v3</groupId><artifactId>swagger-annotations</artifactId></dependency>
     <dependency><groupId>io.micronaut.serde</groupId><artifactId>micronaut-serde-jackson</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-core</artifactId></dependency>
