@@ -41,11 +41,11 @@ import io.spillway.tier.targets.Target;
  * the result. An instance serves one run on one thread; an interrupted restore starts over.
  */
 public final class Restore {
-    /** An error lists no more bucket names than fit a screen. */
+    /** An error message lists at most one screenful of bucket names. */
     private static final int MAX_LISTED_NAMES = 100;
     /** Backups up to this stored size are restored and checked within a few seconds. */
     private static final long SMALL_RESTORE_BYTES = 32 << 20;
-    /** Beside the first bucket, an early end waits for as many as arrive in about one round trip. */
+    /** An early restore also fetches further small buckets within these limits, which cost about one round trip. */
     private static final int MAX_FIRST_BUCKETS = 16;
     private static final long MAX_FIRST_BYTES = 4 << 20;
 
@@ -99,17 +99,19 @@ public final class Restore {
         Map<String, Opener> list();
     }
 
-    /** When a restore that takes over the targets ends. */
+    /** Determines how much of its work a restore completes before it returns. */
     public enum Ending {
-        /** All buckets are restored and checked. */
+        /** The restore returns when all buckets are restored and checked. */
         WHOLE,
-        /** Like {@link #EARLY} if the backups are large, and otherwise like {@link #WHOLE}. */
+        /** The restore behaves as {@link #EARLY} if the backups are large, and otherwise as {@link #WHOLE}. */
         EARLY_IF_LARGE,
-        /** The node can serve its first buckets. It must finish the {@link RebuildResult#unfinished} ones. */
+        /**
+         * The restore returns as soon as a node can serve the first buckets. That node then restores the
+         * {@link RebuildResult#unfinished} buckets in a job.
+         */
         EARLY,
         /**
-         * Only for a read-only restore that no node will serve: all buckets are fetched, and may be left
-         * {@link RebuildResult#unfinished}. Each row and each object is still verified when it is read.
+         * The restore fetches all buckets, but may skip their scans and leave them {@link RebuildResult#unfinished}. This suits only a read-only restore that no node will serve. Each row and each object is still verified when it is read.
          */
         UNSCANNED
     }
@@ -133,8 +135,7 @@ public final class Restore {
     }
 
     /**
-     * Names the buckets that are wanted; without names, all are. A rehearsal and a read-only restore list and fetch
-     * only the namespace's backups and theirs. Any other restore fetches them first, and leaves out none. A name that
+     * Selects buckets by name; an empty collection selects all. A rehearsal and a read-only restore fetch only the backups of the namespace and of these buckets. Any other restore fetches these buckets first, and then the rest. A name that
      * matches no bucket ends the restore with a {@link RestoreException}.
      */
     public Restore withBuckets(Collection<ContainerName> names) {
@@ -337,14 +338,14 @@ public final class Restore {
                 rebuild.defer(Set.copyOf(left));
             }
         }
-        // Which buckets of a former owner are restored depends on the files of their successors.
+        // A former owner rules out an early end, because the current buckets' files decide which of its buckets return.
         if (mode != Mode.TAKE_OVER || ending == Ending.WHOLE || !sources.formerOwners(cluster).isEmpty()
                 || (ending == Ending.EARLY_IF_LARGE && fetcher.sizeOf(left) <= SMALL_RESTORE_BYTES)) {
             fetch(left, fetcher, sources, cluster, rebuild, mode);
             return;
         }
         Target named = sources.openTargets().getFirst().source().target();
-        // A file that is fetched may claim the name of another bucket, which is then needed too.
+        // A fetched backup may claim the name of another bucket, whose backup a second round must then fetch.
         for (int round = 0; round < 2; round++) {
             Set<ContainerRef> deferrable = rebuild.findDeferrable(named.name(), named.fingerprint());
             fetch(left.stream().filter(each -> !deferrable.contains(each)).toList(), fetcher, sources, cluster, rebuild,
