@@ -185,6 +185,14 @@
 @else
 <p>To fail over to site ${sites.site().name()}, open its dashboard, or run there:</p>
 <pre class="command" tabindex="0">spillway site promote</pre>
+<p>After a forced failover to this site, the former primary's backups may have objects that never arrived here.</p>
+<p><button data-dialog="catch-up">Catch up from its backups…</button></p>
+@template.part.operatorDialog(visit = visit, id = "catch-up", title = "Catch up from the former primary's backups", action = "/sites/catch-up", label = "Copy the objects", content = @`
+  <p>The objects that this site lacks are copied in their original order. Keys that clients have changed here stay, and no delete is repeated.</p>
+  <label class="full">Bucket <input name="bucket" placeholder="All replicated buckets"></label>
+  <label class="full"><input type="checkbox" name="accept-partial-buckets"> Copy a bucket's objects even if the data of some is in no target</label>
+  <label class="full"><input type="checkbox" name="accept-bucket-permissions"> Copy them even if the bucket has another policy or ACL here</label>
+`)
 @endif
 </section>
 @endif

@@ -136,6 +136,18 @@ public class SitePages {
         return Visit.reloadPage();
     }
 
+    /** Starts a catch-up, and shows the jobs. */
+    @Post("/catch-up")
+    HttpResponse<String> catchUp(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        String bucket = form.getOrDefault("bucket", "").strip();
+        List<String> accepted = SiteClaims.CAUGHT_UP.acceptableLosses().stream()
+                .filter(loss -> form.containsKey("accept-" + loss)).toList();
+        PageAccess.currentVisit(request)
+                .execute(SiteCalls.catchUp(bucket.isEmpty() ? List.of() : List.of(bucket), accepted));
+        return Visit.redirectTo("/jobs");
+    }
+
     /** Previews the consequences of promoting this site. */
     @Post("/promotion")
     HttpResponse<String> showPromotionForm(HttpRequest<?> request) throws UnreachableException, RefusedException {

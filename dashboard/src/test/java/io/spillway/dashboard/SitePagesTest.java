@@ -59,7 +59,7 @@ class SitePagesTest {
                 List.of(new NewerBackupsAnswer.NewerBackup("cold", "films", NOW, 72_000L, 16)), List.of());
 
         assertThat(promotionForm(site(NOW.minusSeconds(60), List.of()).withNewerBackups(newer)))
-                .contains("bucket films is 16 changes and 72 s ahead", "--former-owner id");
+                .contains("bucket films is 16 changes and 72 s ahead", "spillway site catch-up");
     }
 
     private static String promotionForm(SiteAnswer site) {

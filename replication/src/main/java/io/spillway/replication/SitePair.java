@@ -488,6 +488,10 @@ public final class SitePair implements AutoCloseable {
         return Optional.ofNullable(session).map(ReplicationSession::lag);
     }
 
+    public SiteContext context() {
+        return siteContext;
+    }
+
     /** Returns the writes that either site had not replicated when the other was promoted. */
     public DivergentWrites leftBehind() {
         return Optional.ofNullable(session).map(ReplicationSession::leftBehind)

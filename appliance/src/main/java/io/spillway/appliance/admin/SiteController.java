@@ -278,7 +278,7 @@ public class SiteController {
                 NewerBackups.TIMEOUT);
     }
 
-    private static List<String> parseLosses(Claim claim, @Nullable List<String> names) {
+    static List<String> parseLosses(Claim claim, @Nullable List<String> names) {
         List<String> accepted = names == null ? List.of() : names;
         if (!claim.acceptableLosses().containsAll(accepted)) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,

@@ -36,6 +36,7 @@ import io.spillway.cli.data.SearchCommand;
 import io.spillway.cli.data.UsageCommand;
 import io.spillway.cli.data.WebhookCommand;
 import io.spillway.cli.job.ActivityCommand;
+import io.spillway.cli.job.CatchUpCommand;
 import io.spillway.cli.job.JobCommand;
 import io.spillway.cli.job.SourceCommand;
 import io.spillway.cli.protect.HistoryCommand;
@@ -134,6 +135,7 @@ final class CommandTree {
                             new Branch("restore", RestoreCommand::new)),
 
                     new Branch("site", SiteCommand::new,
+                            new Branch("catch-up", CatchUpCommand::new),
                             new Branch("divergent", LeftBehindCommand::new),
                             new Branch("settings", SiteSettingsCommand::new),
                             new Branch("launch", RentedSiteCommands.LaunchCommand::new),

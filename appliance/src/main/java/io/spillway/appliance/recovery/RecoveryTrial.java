@@ -19,14 +19,11 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 import io.spillway.appliance.configuration.RecoveryTestConfiguration;
-import io.spillway.appliance.node.NodeFolders;
 import io.spillway.appliance.recovery.RecoveryTestJob.BucketResult;
 import io.spillway.appliance.recovery.RecoveryTestJob.Findings;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
-import io.spillway.cloud.api.owner.TargetOwnership;
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.ClusterId;
@@ -39,15 +36,13 @@ import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
-import io.spillway.cluster.directory.rebuild.DirectoryRebuilder;
-import io.spillway.format1.MigratingRebuild;
+import io.spillway.cluster.directory.engine.port.SiteDirectory;
 import io.spillway.tier.backup.BackupKeys;
 import io.spillway.tier.backup.BackupName;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.evidence.KeptVersions;
 import io.spillway.tier.read.CloudRemoteChunks;
 import io.spillway.tier.restore.BackupCatalog;
-import io.spillway.tier.restore.Restore;
 import io.spillway.tier.restore.RestoreException;
 import io.spillway.tier.restore.RestoreReport;
 import io.spillway.tier.restore.RestoreReport.UnusableBackup;
@@ -97,7 +92,7 @@ public final class RecoveryTrial {
 
     /** @param storedBytes reads versions without decrypting them */
     public record RestoredStore(RemoteObjects packs, Candidates versions, BatchReads reads, ObjectReader storedBytes,
-            Runnable closer) implements AutoCloseable {
+            SiteDirectory directory, Runnable closer) implements AutoCloseable {
         @Override
         public void close() {
             closer.run();
@@ -128,16 +123,12 @@ public final class RecoveryTrial {
         Target target = ports.targets.find(targetName)
                 .orElseThrow(() -> new IOException("the target cannot be opened; see: spillway target list"));
         backups = listBackups(target);
-        FileTrees.delete(ports.scratch);
-        Files.createDirectories(ports.scratch);
-        try {
+        try (var scratch = new ScratchRestore(ports, ports.scratch)) {
             List<Backup> chosen = chooseWithinBudgets();
             report();
             if (!chosen.isEmpty()) {
-                test(target, chosen);
+                test(scratch, target, chosen);
             }
-        } finally {
-            FileTrees.delete(ports.scratch);
         }
     }
 
@@ -201,11 +192,13 @@ public final class RecoveryTrial {
                 .map(BucketResult::at).orElse(Instant.MIN);
     }
 
-    private void test(Target target, List<Backup> chosen)
+    private void test(ScratchRestore scratch, Target target, List<Backup> chosen)
             throws CloudException, IOException, ObjectStoreException, RestoreException {
         long begun = System.nanoTime();
         Instant now = ports.clock.instant();
-        RestoreReport report = restore(target, chosen);
+        RestoreReport report = scratch.prepare(List.of(target), (_, _) -> report())
+                .withBuckets(chosen.stream().map(backup -> backup.bucket.name()).toList())
+                .restoreReadOnly(Instant.MAX, scratch.beginRebuild(ports.cluster), _ -> {});
         List<ContainerEntry> buckets = new ArrayList<>();
         for (Backup backup : chosen) {
             String folder = BackupKeys.folder(ports.cluster, backup.bucket.ref());
@@ -224,7 +217,7 @@ public final class RecoveryTrial {
             backupFailures.addFirst("the newest backup of the settings is missing or cannot be used");
         }
         restored = buckets.size();
-        try (RestoredStore store = ports.stores.open(ports.scratch,
+        try (RestoredStore store = scratch.open(
                 new CloudRemoteChunks(name -> ports.targets.readableThrough(targetName, name), this::noteCorruption))) {
             timeToServe = Optional.of(Duration.ofMillis((System.nanoTime() - begun) / 1_000_000));
             readObjects(new ObjectSample(store, target, failure -> {
@@ -241,20 +234,6 @@ public final class RecoveryTrial {
         if (copy.target().equals(targetName)) {
             ports.engine.auditor().noteCorruptRead(bucket, version, copy);
         }
-    }
-
-    private RestoreReport restore(Target target, List<Backup> chosen)
-            throws CloudException, IOException, RestoreException {
-        DirectoryRebuilder files = DirectoryRebuilder.begin(
-                new DirectoryRebuilder.Settings(ports.scratch.resolve(NodeFolders.DIRECTORY), Set.of(), ports.graces,
-                        new DirectoryRebuilder.Secrets.Dropped()),
-                ports.clock);
-        files.dropAccessAndWork();
-        var source = new Restore.Source(target, TargetOwnership.of(target.store()),
-                target.keys().encrypts() ? Restore.PlainBackups.REFUSED : Restore.PlainBackups.TRUSTED, false);
-        return new Restore(source, Map::of, ports.scratch.resolve("downloads"), ports.clock, (_, _) -> report())
-                .withBuckets(chosen.stream().map(backup -> backup.bucket.name()).toList())
-                .restoreReadOnly(Instant.MAX, new MigratingRebuild(files, ports.cluster, ports.clock), _ -> {});
     }
 
     /** Shares the rest of the budget evenly. Of the buckets whose turn it is, the smallest leave theirs to the others. */

@@ -25,6 +25,7 @@ import io.spillway.appliance.node.OutgoingConnections;
 import io.spillway.appliance.node.ReadOnlyView;
 import io.spillway.appliance.node.RestoreJobs;
 import io.spillway.appliance.node.StartException;
+import io.spillway.appliance.recovery.CatchUpJobs;
 import io.spillway.appliance.recovery.RecoveryPointLog;
 import io.spillway.appliance.recovery.RecoveryReport;
 import io.spillway.appliance.recovery.RecoveryTestJobs;
@@ -236,6 +237,7 @@ public final class Appliance implements AutoCloseable {
         context.getBean(EvacuationJobs.class).start();
         context.getBean(RollbackJobs.class).start();
         context.getBean(SurveyJobs.class).start();
+        context.getBean(CatchUpJobs.class).start();
         RecoveryTestJobs tests = context.getBean(RecoveryTestJobs.class);
         tests.start();
         context.getBean(ShutdownStack.class).add("recovery test schedule",

@@ -8,12 +8,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
+import io.micronaut.context.BeanProvider;
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.node.NodeFolders;
 import io.spillway.appliance.node.ReadOnlyView;
 import io.spillway.appliance.node.StartException;
 import io.spillway.appliance.node.VaultConnection;
+import io.spillway.appliance.recovery.CatchUpJobs;
 import io.spillway.appliance.recovery.RecoveryTestJobs;
 import io.spillway.appliance.recovery.RecoveryTrial;
 import io.spillway.cluster.ClusterNode;
@@ -25,13 +27,13 @@ import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.chunk.VolumeOwner;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
-import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.keys.AccountKeys;
+import io.spillway.replication.SitePairs;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.targets.OpenTargets;
 import jakarta.inject.Singleton;
 
-/** Assembles the recovery tests. */
+/** Assembles the jobs that restore backups into scratch space. */
 @Factory
 final class RecoveryFactory {
     private static final String SCRATCH_FOLDER = "scratch/recovery-test";
@@ -52,15 +54,28 @@ final class RecoveryFactory {
     }
 
     @Singleton
-    RecoveryTestJobs recoveryTests(TieringEngine engine, OpenTargets targets, TargetRecords records,
-            ClusterNode cluster,
-            ShutdownStack shutdown) {
-        DirectoryEngine directory = cluster.directory();
-        var ports = new RecoveryTrial.Ports(engine, targets, identity.cluster(),
+    RecoveryTrial.Ports ports(TieringEngine engine, OpenTargets targets) {
+        return new RecoveryTrial.Ports(engine, targets, identity.cluster(),
                 configuration.node().data().resolve(SCRATCH_FOLDER), this::openRestoredStore,
                 configuration.tier().recoveryTests(), new Graces(configuration.tier().garbageGrace()), clock);
-        return shutdown.add("recovery tests", new RecoveryTestJobs(ports, records,
-                new JobRunner.Host(directory.stateStore(), directory::isLeader, clock)));
+    }
+
+    @Singleton
+    RecoveryTestJobs recoveryTests(RecoveryTrial.Ports ports, TargetRecords records, ClusterNode cluster,
+            ShutdownStack shutdown) {
+        return shutdown.add("recovery tests", new RecoveryTestJobs(ports, records, hostOf(cluster)));
+    }
+
+    /** The pairs are looked up late, so that a server without sites can list its jobs. */
+    @Singleton
+    CatchUpJobs catchUps(RecoveryTrial.Ports ports, TargetRecords records, BeanProvider<SitePairs> pairs,
+            ClusterNode cluster, ShutdownStack shutdown) {
+        return shutdown.add("catch-ups",
+                new CatchUpJobs(ports, records, namespace -> pairs.get().of(namespace).context(), hostOf(cluster)));
+    }
+
+    private JobRunner.Host hostOf(ClusterNode cluster) {
+        return new JobRunner.Host(cluster.directory().stateStore(), cluster.directory()::isLeader, clock);
     }
 
     /** The store gets an empty volume of its own, so it cannot reach the appliance's chunks. */
@@ -78,7 +93,7 @@ final class RecoveryFactory {
                             System::nanoTime, new SecureRandom(),
                             ClusterFactory.encryption(configuration.encryption(), () -> keys, vault)));
             return new RecoveryTrial.RestoredStore(store.directory().remoteObjects(), store.directory().candidates(),
-                    store.batchReads(), store.reader(remote), store::close);
+                    store.batchReads(), store.reader(remote), store.directory(), store::close);
         } catch (Configuration.ConfigurationException | ChunkException.VolumeRefused | StartException e) {
             throw new IOException("the restored metadata cannot be opened: " + e.getMessage(), e);
         }

@@ -57,7 +57,7 @@ class NewerBackupsTest {
                         "Target cold is newer than this site: its backup of bucket behind is 16 changes and 72 s ahead.",
                         "Target cold is newer than this site: its backup of a bucket that this site lacks is 1 change"
                                 + " and 80 s ahead.")
-                .last().asString().endsWith("--from cold --former-owner " + PRIMARY);
+                .last().asString().endsWith("spillway site catch-up");
     }
 
     @Test

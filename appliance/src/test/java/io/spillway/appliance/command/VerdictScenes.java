@@ -56,7 +56,8 @@ final class VerdictScenes {
 
     /** These need a machine that this test cannot set up. The named test has their scenes. */
     static final Map<String, String> ELSEWHERE = Map.of("site remove", "SharedTargetIT", "site launch", "RentedSiteIT",
-            "node doctor", "DoctorTest", "backup test", "RecoveryTestCommandTest", "bucket later-writes take",
+            "node doctor", "DoctorTest", "site catch-up", "CatchUpTest", "backup test", "RecoveryTestCommandTest",
+            "bucket later-writes take",
             "RecoveryPointCommandTest",
             "bucket later-writes discard", "RecoveryPointCommandTest");
 

@@ -35,7 +35,8 @@ class ApplianceTest {
     void portsCloseFirstAndTheDataDirectoryIsUnlockedLast() throws Exception {
         try (Appliance appliance = start(0)) {
             assertThat(appliance.stopOrder()).containsExactly("run file", "access alarms", "quarantine alarms",
-                    "offload schedules", "recovery points", "recovery test schedule", "recovery tests", "surveys",
+                    "offload schedules", "recovery points", "recovery test schedule", "recovery tests", "catch-ups",
+                    "surveys",
                     "restore", "job alarms",
                     "admin port",
                     "admin certificate",

@@ -41,6 +41,10 @@ public record NewerBackupsAnswer(String cluster, List<NewerBackup> backups, List
     @Serdeable
     public record UnknownTarget(String target, String reason) {}
 
+    /** The job that fetches the difference. */
+    @Serdeable
+    public record CatchUpAnswer(String job) {}
+
     /** Returns the sentences for an operator who forces a promotion; none if no target is newer. */
     public List<String> describe() {
         List<String> sentences = new ArrayList<>(
@@ -49,9 +53,7 @@ public record NewerBackupsAnswer(String cluster, List<NewerBackup> backups, List
             sentences.add("Further backups that are newer: " + (backups.size() - MAX_LISTED) + ".");
         }
         if (!backups.isEmpty()) {
-            sentences.add("A promotion leaves those backups in place. To copy what they hold, restore them beside this"
-                    + " site with: spillway backup restore --from " + backups.getFirst().target() + " --former-owner "
-                    + cluster);
+            sentences.add("After the promotion, this command fetches the difference: spillway site catch-up");
         }
         unknown.forEach(target -> sentences
                 .add("It is unknown whether target " + target.target() + " is newer than this site: "

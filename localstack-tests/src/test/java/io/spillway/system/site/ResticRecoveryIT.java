@@ -90,7 +90,9 @@ class ResticRecoveryIT {
                                     .containsPattern(
                                             "Target cold is newer than this site: its backup of bucket backups is"
                                                     + " \\d+ changes and \\d+ s ahead")
-                                    .contains("backup restore --from cold --former-owner"));
+                                    .contains("spillway site catch-up"));
+            assertThat(secondary.done("site catch-up")).as("the index must not arrive without its pack")
+                    .doesNotContain("may lack");
             assertSound(b, "after-failover");
         }
 

@@ -7,7 +7,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 import io.spillway.cluster.api.change.ChangeLog;
 import io.spillway.cluster.api.change.ChangeLog.Change;
@@ -52,20 +54,29 @@ final class ChangesSinceFailover {
 
     /** Reads a container's change log, and returns whether it is complete. */
     private boolean readLog(ChangeLog log, ContainerRef container, Set<BucketKey> wanted) throws ObjectStoreException {
-        long after = 0;
+        return readClientWrites(log, container, 0, (key, change) -> {
+            var place = new BucketKey(container, key);
+            if (wanted.contains(place)) {
+                lastChanges.put(place, change);
+            }
+        }).isPresent();
+    }
+
+    /** Reports the client writes after a position, and returns the log's end. The result is empty if the log has a gap. */
+    static OptionalLong readClientWrites(ChangeLog log, ContainerRef container, long from,
+            BiConsumer<ObjectKey, Change> listener) throws ObjectStoreException {
+        long after = from;
         while (log.read(Section.SINCE_FAILOVER_FOLLOWER, container, after,
                 PAGE_SIZE) instanceof Feed.Changes<Change>(var changes)) {
             for (Change change : changes) {
-                change.slot().map(slot -> new BucketKey(container, slot.key()))
-                        .filter(place -> wanted.contains(place) && isClientWrite(change))
-                        .ifPresent(place -> lastChanges.put(place, change));
+                change.slot().filter(_ -> isClientWrite(change)).ifPresent(slot -> listener.accept(slot.key(), change));
+                after = change.position();
             }
             if (changes.size() < PAGE_SIZE) {
-                return true;
+                return OptionalLong.of(after);
             }
-            after = changes.getLast().position();
         }
-        return false;
+        return OptionalLong.empty();
     }
 
     /** Late objects that the appliance fetched after the failover were written before it, so they do not count. */
@@ -85,6 +96,12 @@ final class ChangesSinceFailover {
      */
     private static boolean isFromEarlierFailover(DivergentVersion left) {
         return left.here() || left.earlier();
+    }
+
+    /** Returns whether the key's last change was made by an operator who recovered a write. */
+    boolean wasTaken(DivergentVersion left) {
+        return Optional.ofNullable(lastChanges.get(new BucketKey(left.container().ref(), left.key())))
+                .filter(change -> change.origin().by().equals(RECOVERY_ORIGIN)).isPresent();
     }
 
     /** Returns whether the key is unchanged since the failover, so that the divergent version is its latest. */

@@ -240,6 +240,9 @@ public final class DivergentWrites {
         Map<String, VersionId> latest = new HashMap<>();
         Map<ContainerRef, Optional<String>> unprotected = new HashMap<>();
         return resolvePage(page, left -> {
+            if (as.isEmpty() && since.wasTaken(left) && isCurrentHere(left)) {
+                return;
+            }
             Optional<String> reason = wanted.key().isPresent() ? Optional.empty() : since.conflictOf(left);
             if (reason.isPresent()) {
                 throw new IOException(reason.get());
@@ -270,6 +273,15 @@ public final class DivergentWrites {
             }
             put(left, as.orElse(left.key()), as.isEmpty() && since.isLatest(left));
         }, /* taken= */ true);
+    }
+
+    /** A catch-up may have copied the object out of a backup. Later edits of its metadata would be missing there. */
+    private boolean isCurrentHere(DivergentVersion left) throws IOException, ObjectStoreException {
+        ObjectHead there = emptyPiece(left).head();
+        return directory.findCurrentVersion(left.container().ref(), left.key()).map(ObjectVersion::head)
+                .filter(here -> BackupDifference.isSameObject(here, there) && here.tags().equals(there.tags())
+                        && here.lock().equals(there.lock()) && BackupDifference.hasAttributesOf(here, there))
+                .isPresent();
     }
 
     /** After a revert or a clone, a divergent version may be one that was overwritten before the failover. */

@@ -83,6 +83,9 @@ public final class JobCommand extends ConsoleCommand {
             Call<BackgroundJobAnswer> call = JobCalls.show(id);
             BackgroundJobAnswer first = watch.call(call);
             List<String> losses = accepted.of(JobClaims.of(first.kind()));
+            if (!losses.isEmpty() && !isTransfer(first)) {
+                throw new RefusedException("give --accept to the command that starts a " + first.kind());
+            }
             if (!losses.isEmpty()) {
                 watch.call(TransferCalls.accept(id, losses));
                 first = watch.call(call);

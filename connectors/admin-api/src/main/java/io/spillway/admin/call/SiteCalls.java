@@ -7,6 +7,7 @@ import java.util.Map;
 import io.spillway.admin.Call;
 import io.spillway.admin.LeftBehindAnswer;
 import io.spillway.admin.NewerBackupsAnswer;
+import io.spillway.admin.NewerBackupsAnswer.CatchUpAnswer;
 import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.SiteAnswer.DrillAnswer;
 import io.spillway.admin.SiteAnswer.EndingAnswer;
@@ -85,6 +86,11 @@ public final class SiteCalls {
 
     public static Call<NewerBackupsAnswer> newerBackups() {
         return Call.get(NewerBackupsAnswer.class, "/v1/site/newer-backups");
+    }
+
+    public static Call<CatchUpAnswer> catchUp(List<String> buckets, List<String> accepted) {
+        return accepting(Call.post(CatchUpAnswer.class, "/v1/site/catch-ups"),
+                buckets.isEmpty() ? Map.of() : Map.of("buckets", buckets), accepted);
     }
 
     public static Call<SiteAnswer> promote(boolean lost, List<String> accepted) {

@@ -10,13 +10,13 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.object.ContentSource;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
 import io.spillway.cluster.api.object.ObjectSource;
@@ -144,43 +144,11 @@ final class BodyWriter {
             throws ObjectStoreException {
         content.select(range);
         try {
-            return write(context, new StoredSource(content, range.length()), options, write);
-        } catch (UnreadableSource e) {
-            throw e.reason;
+            return write(context, new ContentSource(content, range.length()), options, write);
+        } catch (ContentSource.Unreadable e) {
+            throw e.reason();
         } catch (IOException e) {
             throw new IllegalStateException("the store's own content fails with its own exceptions only", e);
-        }
-    }
-
-    /** An object's content as the body of another write. */
-    private record StoredSource(ObjectContent content, long bytes) implements ObjectSource {
-        @Override
-        public OptionalLong length() {
-            return OptionalLong.of(bytes);
-        }
-
-        @Override
-        public int read(ByteBuffer target) throws IOException {
-            try {
-                return content.read(target);
-            } catch (ObjectStoreException e) {
-                throw new UnreadableSource(e);
-            }
-        }
-
-        @Override
-        public Map<ChecksumAlgorithm, byte[]> expectedChecksums() {
-            return Map.of();
-        }
-    }
-
-    /** Carries the store's own exception through the writer. */
-    private static final class UnreadableSource extends IOException {
-        private final ObjectStoreException reason;
-
-        UnreadableSource(ObjectStoreException reason) {
-            super(reason);
-            this.reason = reason;
         }
     }
 

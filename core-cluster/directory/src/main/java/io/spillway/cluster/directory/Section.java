@@ -251,6 +251,18 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
             epochs = List.copyOf(epochs);
         }
 
+        /** Returns the position up to which the bucket has all changes of a site; 0 if it only shares the name. */
+        public long receivedFrom(ClusterId site) {
+            long end = seeded.isPresent() ? 0 : position;
+            for (Epoch epoch : epochs.reversed()) {
+                if (epoch.site().equals(site)) {
+                    return end;
+                }
+                end = Math.min(end, epoch.first() - 1);
+            }
+            return 0;
+        }
+
         /** Returns the position at which the next section starts. */
         public long received() {
             return deferredTo.orElse(position);

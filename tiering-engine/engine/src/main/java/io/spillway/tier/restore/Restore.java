@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -57,6 +58,7 @@ public final class Restore {
     private final Set<UnusableBackup> unusableBackups = Collections.synchronizedSet(new LinkedHashSet<>());
     private final List<ContainerRef> notRestored = Collections.synchronizedList(new ArrayList<>());
     private Set<ContainerName> namedBuckets = Set.of();
+    private Predicate<ContainerRef> filter = _ -> true;
     private Ending ending = Ending.WHOLE;
 
     /**
@@ -140,6 +142,12 @@ public final class Restore {
      */
     public Restore withBuckets(Collection<ContainerName> names) {
         namedBuckets = Set.copyOf(names);
+        return this;
+    }
+
+    /** Leaves the backups of other containers unread. This is only for a restore that takes nothing over. */
+    public Restore withFilter(Predicate<ContainerRef> isWanted) {
+        filter = isWanted;
         return this;
     }
 
@@ -332,6 +340,7 @@ public final class Restore {
         var fetcher = new ContainerFetcher(sources, cluster, rebuild);
         Set<ContainerRef> wanted = rebuild.findContainers(namedBuckets);
         List<ContainerRef> left = new ArrayList<>(fetcher.smallestFirst(sources.containers(cluster), wanted));
+        left.removeIf(filter.negate());
         if (mode == Mode.READ_ONLY && ending == Ending.UNSCANNED && sources.formerOwners(cluster).isEmpty()) {
             Target named = sources.openTargets().getFirst().source().target();
             if (rebuild.findDeferrable(named.name(), named.fingerprint()).containsAll(left)) {

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 
 import io.spillway.cluster.api.access.AccessRequest;
@@ -16,10 +15,9 @@ import io.spillway.cluster.api.access.Identity;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.Namespaces;
-import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.object.BufferSource;
 import io.spillway.cluster.api.object.Encryption;
 import io.spillway.cluster.api.object.KeyRights;
-import io.spillway.cluster.api.object.ObjectSource;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectStore;
@@ -78,29 +76,6 @@ public final class ReportDelivery {
                 new PutRequest(route.destination, ResourcePath.parseKey(key),
                         new ObjectAttributes(Map.of("content-type", contentType), Map.of()), Set.of(), Optional.empty(),
                         WriteCondition.ALWAYS),
-                new Content(ByteBuffer.wrap(content)));
-    }
-
-    private record Content(ByteBuffer bytes) implements ObjectSource {
-        @Override
-        public OptionalLong length() {
-            return OptionalLong.of(bytes.limit());
-        }
-
-        @Override
-        public int read(ByteBuffer target) {
-            if (!bytes.hasRemaining()) {
-                return -1;
-            }
-            int count = Math.min(target.remaining(), bytes.remaining());
-            target.put(bytes.slice(bytes.position(), count));
-            bytes.position(bytes.position() + count);
-            return count;
-        }
-
-        @Override
-        public Map<ChecksumAlgorithm, byte[]> expectedChecksums() {
-            return Map.of();
-        }
+                new BufferSource(ByteBuffer.wrap(content)));
     }
 }

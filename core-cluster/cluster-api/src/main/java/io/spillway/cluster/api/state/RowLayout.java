@@ -37,6 +37,7 @@ public enum RowLayout {
     RECOVERY_TEST("recovery-test/job/ID", Notation.CBOR),
     RECOVERY_TEST_BUCKET("recovery-test/bucket/TARGET/BUCKET", Notation.CBOR),
     RECOVERY_TEST_SCHEDULE("recovery-test/last/TARGET", Notation.CBOR),
+    CATCH_UP("catch-up/ID", Notation.CBOR),
     RECOVERY_POINTS("recovery-points/BUCKET/MONTH", Notation.WORDS, "days*"),
     SALVAGE("salvage/BUCKET", Notation.CBOR),
     BATCH("function-trigger/FUNCTION/batch/ID", Notation.JSON),

@@ -38,6 +38,7 @@ public final class JobClaims {
             case "export", "put-back" -> CopyClaims.EXPORTED;
             case "audit" -> AuditClaims.AUDIT_DONE;
             case "recovery-test" -> AuditClaims.RECOVERY_TESTED;
+            case "catch-up" -> SiteClaims.CAUGHT_UP;
             case "recall", "batch" -> SELECTION_DONE;
             default -> DONE;
         };

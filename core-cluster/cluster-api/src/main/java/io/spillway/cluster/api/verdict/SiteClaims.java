@@ -60,6 +60,19 @@ public final class SiteClaims {
             "the selected divergent writes are resolved", "divergent writes may be left", ANY_WRITE, NONE_SKIPPED,
             ALL_REPORTED);
 
+    public static final Check ANY_BACKUP = Check.of("any-backup", "a target has backups of the former primary");
+    public static final Check WHOLE_BACKUPS = Check.of("partial-buckets",
+            "the data of every later object has reached a target", Kind.ACCEPTABLE);
+    public static final Check SAME_PERMISSIONS = Check.of("bucket-permissions",
+            "every bucket has the permissions that it has in its backup", Kind.ACCEPTABLE);
+    public static final Check NO_CHANGED_KEYS = Check.of("changed-keys",
+            "no later object has a key that was changed here since the failover", Kind.ACCEPTABLE);
+
+    public static final Claim CAUGHT_UP = Claim.of("caught-up",
+            "this site has the current objects of the former primary's backups",
+            "this site may lack objects of the former primary's backups", JobClaims.ENDED, ANY_BACKUP, WHOLE_BACKUPS,
+            SAME_PERMISSIONS, NO_CHANGED_KEYS, JobClaims.COMPLETE);
+
     public static final Check PEER_APPLIED = Check.of("peer-applied", "the secondary has applied the change");
 
     public static final Claim SETTING_CHANGED = Claim.of("site-setting-changed", "changed at both sites",

@@ -11,7 +11,6 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.transition.Candidates;
-import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
 import io.spillway.tier.backup.ClusterFolders;
 import io.spillway.tier.restore.ClusterBackups;
@@ -30,7 +29,7 @@ record FormerOwners(Target target, ClusterId cluster, Candidates buckets, Direct
                 Optional<Candidates.ContainerEntry> here = buckets.container(backups.getKey());
                 if (here.isEmpty()) {
                     unknown++;
-                } else if (received(stream.replicationState(backups.getKey()), owner) < backups.getValue().getFirst()
+                } else if (stream.replicationState(backups.getKey()).receivedFrom(owner) < backups.getValue().getFirst()
                         .name()
                         .sequence()) {
                     unknown++;
@@ -44,24 +43,12 @@ record FormerOwners(Target target, ClusterId cluster, Candidates buckets, Direct
                         + (differing.isEmpty()
                                 ? ""
                                 : " or has with other content (" + String.join(", ", differing) + ")")
-                        + ", perhaps the only copy. To read them, run spillway backup restore with the target's"
-                        + " options, a new"
-                        + " --data folder, and --former-owner " + owner);
+                        + ", perhaps the only copy. To copy one here, run: spillway site catch-up BUCKET. To read them"
+                        + " elsewhere, run spillway backup restore with the target's options, a new --data folder, and"
+                        + " --former-owner " + owner);
             }
         }
         return found;
-    }
-
-    /** The position up to which a bucket has all of an owner's changes; 0 if it only shares the name. */
-    private static long received(Section.Standing bucket, ClusterId owner) {
-        long end = bucket.seeded().isPresent() ? 0 : bucket.position();
-        for (Section.Epoch epoch : bucket.epochs().reversed()) {
-            if (epoch.site().equals(owner)) {
-                return end;
-            }
-            end = Math.min(end, epoch.first() - 1);
-        }
-        return 0;
     }
 
     /** Returns warnings for the operator after a takeover. A failure here does not affect the takeover. */
