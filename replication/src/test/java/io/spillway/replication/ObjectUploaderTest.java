@@ -209,8 +209,7 @@ class ObjectUploaderTest extends TwoSites {
     private Section unsent() throws Exception {
         return a.node().directory().stream().nextSection(bucket(), new Section.Ask(Section.SITE_FOLLOWER,
                 b.node().directory().stream().replicationState(bucket()), List.of(), Map.of(), Map.of(), MIB,
-                Long.MAX_VALUE,
-                Optional.empty(), Optional.empty(), Optional.empty()))
+                Long.MAX_VALUE, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()))
                 .orElseThrow();
     }
 

@@ -58,8 +58,7 @@ class ReplicatedRenamesTest extends TwoSites {
             Optional<Section> next = a.node().directory().stream().nextSection(bucket,
                     new Section.Ask(Section.SITE_FOLLOWER,
                             b.node().directory().stream().replicationState(bucket), List.of(), Map.of(), Map.of(),
-                            1_700, 0,
-                            Optional.empty(), Optional.empty(), Optional.empty()));
+                            1_700, 0, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()));
             if (next.isPresent()) {
                 assertThat(b.node().directory().stream().applySection(bucket, next.get(), List.of()).late()).isZero();
                 assertThat(keys(b)).hasSize(OBJECTS);

@@ -12,8 +12,11 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -139,6 +142,55 @@ class WriteOrderTest extends TwoSites {
         await("the later write", () -> holds(b, "later"));
         assertThat(holds(b, "hot")).isTrue();
         assertThat(late(b)).isEmpty();
+    }
+
+    @Test
+    void theReplicaAdvancesAlthoughAKeyKeepsChangingBehindABacklog() throws Exception {
+        replicate();
+        b.cutOff();
+        int batch = b.node().directory().stream().sectionBytes() / INLINE;
+        int maxRounds = 20;
+        AtomicInteger rounds = new AtomicInteger();
+        Callable<?> write = () -> {
+            int round = rounds.incrementAndGet();
+            a.put(BUCKET, "head", bytes(50_000 + round, round));
+            a.putAll(BUCKET, batch, i -> round + "/" + i, i -> bytes(INLINE, i));
+            // A lock file lives until the next round, like those of restic.
+            a.put(BUCKET, "lock/" + round, text("1"));
+            a.delete(BUCKET, "lock/" + (round - 1), Optional.empty());
+            return null;
+        };
+        write.call();
+        write.call();
+        ContainerRef bucket = b.node().directory().findContainer(NAME).orElseThrow().ref();
+        Callable<Section.Standing> there = () -> b.node().directory().stream().replicationState(bucket);
+        long start = there.call().position();
+        List<List<String>> existed = new CopyOnWriteArrayList<>();
+        var shown = new CompletableFuture<List<String>>();
+        var received = new AtomicLong(start);
+        // Clients write more than one section holds while each section is sent, so the backlog never ends.
+        b.fail((call, _) -> {
+            byte[] answer = call.run();
+            try {
+                Section.Standing now = there.call();
+                if (received.getAndAccumulate(now.received(), Math::max) < now.received() && !shown.isDone()) {
+                    if (now.position() > start || rounds.get() == maxRounds) {
+                        shown.complete(state(b));
+                    } else {
+                        write.call();
+                        existed.add(state(a));
+                    }
+                }
+            } catch (Exception e) {
+                throw new IOException(e);
+            }
+            return answer;
+        });
+
+        await("the replica's next state", shown::isDone);
+        assertThat(rounds.get()).as("the rounds until the replica advanced").isLessThan(maxRounds);
+        assertThat(shown.get()).isIn(existed).as("a state behind the backlog").isNotEqualTo(state(a));
+        awaitEqual(a, b, BUCKET);
     }
 
     /** Writes a backlog between two versions of the head, and lets only its first sections through. */
@@ -282,7 +334,7 @@ class WriteOrderTest extends TwoSites {
 
         Section section = stream.nextSection(bucket, new Section.Ask(Section.SITE_FOLLOWER, there, List.of(), Map.of(),
                 Map.of(), 100_000, 0, Optional.empty(), Optional.of(Section.Order.DEFER),
-                Optional.of(earlier.slice(there.position(), there.position() + Section.MAX_CHANGES)))).orElseThrow();
+                Optional.of(earlier.slice(there.position(), there.position() + Section.MAX_CHANGES)), Optional.empty())).orElseThrow();
 
         assertThat(earlier.lastWrites()).containsExactly(Map.entry(there.position() + 1, earlier.asOf()));
         assertThat(section.showAt()).contains(earlier.asOf() + 1);

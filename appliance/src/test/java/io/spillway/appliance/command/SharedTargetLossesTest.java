@@ -6,8 +6,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
@@ -76,6 +78,25 @@ class SharedTargetLossesTest extends SharedTargetScenario {
         restartPromotedSiteAlone();
 
         assertThatThrownBy(() -> following.unpair(List.of())).hasMessageContaining("--accept shared-objects");
+    }
+
+    @Test
+    void objectsThatAreShreddedBeforeTheyAreSentAreLateAndBlockNothing() throws Exception {
+        leading.close();
+        addTarget(primary, "own", "encryption", "on");
+        tier(primary, "hot-2", "by-pointer", "cold");
+        tier(primary, "hot-2", "by-data", "own");
+        var _ = primary.routes().encryption().shred(AccountName.DEFAULT, Optional::empty);
+        primary.put("hot-2", "later", content("later"));
+        leading = primary.pair(first.cluster());
+
+        Supplier<List<String>> late = () -> Optional.ofNullable(leading.status().orElseThrow().buckets().get("hot-2"))
+                .stream().flatMap(bucket -> bucket.lateObjects().stream()).map(Object::toString).toList();
+        await(() -> late.get().size() == 2 || leading.status().orElseThrow().problem().orElse("").contains("blocked"));
+        assertThat(late.get()).hasSize(2).allMatch(object -> object.contains("shredded"));
+        Instant written = Instant.now();
+        await(() -> leading.status().orElseThrow().complete().isAfter(written));
+        assertThat(secondary.read("hot-2", "later")).isEqualTo(content("later"));
     }
 
     private void restartPromotedSiteAlone() throws Exception {

@@ -98,7 +98,7 @@ public final class ObjectUploader implements AutoCloseable {
         }
 
         void fail(Throwable cause) {
-            result.complete(Optional.of(
+            result.complete(Optional.of(cause instanceof ObjectStoreException.Shredded ? Section.SHREDDED_REASON :
                     (cause instanceof ObjectStoreException ? UNREADABLE_REASON : "it could not be sent: ")
                             + Objects.requireNonNullElse(cause.getMessage(), cause)));
         }

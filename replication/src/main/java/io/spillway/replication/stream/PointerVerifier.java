@@ -23,6 +23,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.chunk.BlockChecksums;
 import io.spillway.cluster.directory.Metachunk;
+import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.Pointer;
 
 /** Verifies that this site can read a remote object, by reading one block, before it relies on a pointer to it. */
@@ -58,7 +59,7 @@ public final class PointerVerifier {
         long end = System.nanoTime() + TIMEOUT.toNanos();
         Map<RemoteObject, String> problems = new HashMap<>();
         running.forEach((object, verification) -> await(verification, end).ifPresentOrElse(
-                problem -> problems.put(object, "the other site cannot read it: " + problem),
+                problem -> problems.put(object, problem.equals(Section.SHREDDED_REASON) ? problem : "the other site cannot read it: " + problem),
                 () -> verified.put(object, true)));
         return problems;
     }
@@ -89,6 +90,8 @@ public final class PointerVerifier {
         } catch (ObjectStoreException.Archived _) {
             // An archived object exists, and becomes readable after a restore.
             return Optional.empty();
+        } catch (ObjectStoreException.Shredded _) {
+            return Optional.of(Section.SHREDDED_REASON);
         } catch (ObjectStoreException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         } finally {

@@ -73,7 +73,10 @@ public final class Replicator implements AutoCloseable {
     private final SyncMeter meter;
     private final StoredRules rules;
     private final BandwidthLimit limit;
+    private final PeerProgress peer;
+    private final SectionSource sections;
     private final ChangeSender sender;
+    private final BucketComparer comparer;
     private final Backfill backfill;
     private final SharedTargetSync targets;
     private final FunctionSync functions;
@@ -128,8 +131,11 @@ public final class Replicator implements AutoCloseable {
         this.rules = new StoredRules(siteContext);
         this.limit = new BandwidthLimit(siteContext, rules);
         this.uploader = new ObjectUploader(directory, siteContext.reader(), link, timeouts.large(), meter, limit);
-        this.sender = new ChangeSender(directory, uploader, link, timeouts, siteContext.clock(), this::isOrdered,
-                targets, limit);
+        this.peer = new PeerProgress(directory, link, targets);
+        this.sections = new SectionSource(directory, this::isOrdered, targets, peer, uploader,
+                new BlockedBuckets(directory, siteContext.clock(), timeouts.late()));
+        this.sender = new ChangeSender(directory, uploader, link, timeouts, siteContext.clock(), peer, sections, targets, limit);
+        this.comparer = new BucketComparer(directory, link, targets, peer, sections, sender);
         this.backfill = new Backfill(siteContext, receiver, link, timeouts.late());
         this.peerTimeout = timeouts.silence();
     }
@@ -147,7 +153,7 @@ public final class Replicator implements AutoCloseable {
     }
 
     public BlockedBuckets blocked() {
-        return sender.blocked();
+        return sections.blocked();
     }
 
     public Message.Response sendShred(AccountName account) throws IOException {
@@ -161,7 +167,7 @@ public final class Replicator implements AutoCloseable {
 
     public void setPeerLevel(int level) {
         peerLevel = level;
-        sender.setPeerLevel(level);
+        sections.setPeerLevel(level);
         settings.setPeerLevel(level);
         targets.setPeerLevel(level);
     }
@@ -200,7 +206,7 @@ public final class Replicator implements AutoCloseable {
         Map<ContainerRef, Instant> due = new HashMap<>();
         for (ContainerRef container : bucketsToSend()) {
             // During an initial sync the other site has the latest changes, but not all earlier objects.
-            Instant there = Optional.ofNullable(sender.progress().get(container))
+            Instant there = Optional.ofNullable(peer.all().get(container))
                     .filter(progress -> progress.there().whole()).map(progress -> progress.there().complete())
                     .orElse(Instant.EPOCH);
             Instant since = laggingSince.getOrDefault(container, lastRoundAt);
@@ -233,7 +239,7 @@ public final class Replicator implements AutoCloseable {
 
     private Set<ContainerRef> seeding() {
         Set<ContainerRef> seeding = new HashSet<>(laggingSince.keySet());
-        sender.progress().forEach((container, progress) -> {
+        peer.all().forEach((container, progress) -> {
             if (progress.there().whole()) {
                 seeding.remove(container);
             }
@@ -282,7 +288,7 @@ public final class Replicator implements AutoCloseable {
         Set<ContainerRef> due = changedBuckets();
         unconfirmed.removeIf(this::isDeleted);
         due.addAll(unconfirmed);
-        sender.progress().forEach((container, progress) -> {
+        peer.all().forEach((container, progress) -> {
             if (!progress.isFullySynced() && !isDeleted(container)) {
                 due.add(container);
             }
@@ -324,14 +330,14 @@ public final class Replicator implements AutoCloseable {
                     PAGE_SIZE);
         }
         changed.removeIf(siteContext::isForeign);
-        resendUpTo.entrySet().removeIf(debt -> Optional.ofNullable(sender.progress().get(debt.getKey()))
+        resendUpTo.entrySet().removeIf(debt -> Optional.ofNullable(peer.all().get(debt.getKey()))
                 .filter(progress -> progress.there().position() >= debt.getValue()).isPresent());
         changed.addAll(resendUpTo.keySet());
         return changed;
     }
 
     private void markIfUnconfirmed(ContainerRef container) {
-        if (!sender.progress().containsKey(container)) {
+        if (!peer.all().containsKey(container)) {
             unconfirmed.add(container);
         }
     }
@@ -348,7 +354,7 @@ public final class Replicator implements AutoCloseable {
                     if (sender.send(container)) {
                         unconfirmed.remove(container);
                         backfill.fetch(container, siteContext.clock().instant());
-                        sender.comparePointers(container);
+                        comparer.comparePointers(container);
                     }
                     problems.remove(container);
                 } finally {
@@ -372,7 +378,7 @@ public final class Replicator implements AutoCloseable {
                 && blocked().describe(Duration.ZERO).isEmpty()
                 && complete.plus(peerTimeout).isAfter(siteContext.clock().instant())
                 && unsyncedBuckets(Instant.MIN).stream()
-                        .allMatch(container -> Optional.ofNullable(sender.progress().get(container))
+                        .allMatch(container -> Optional.ofNullable(peer.all().get(container))
                                 .filter(progress -> progress.there().whole()).isPresent());
     }
 
@@ -380,7 +386,7 @@ public final class Replicator implements AutoCloseable {
     private Set<ContainerRef> unsyncedBuckets(Instant lately) throws ObjectStoreException {
         Set<ContainerRef> left = changedBuckets();
         for (ContainerEntry container : replicatedBuckets.containers()) {
-            ChangeSender.Progress progress = sender.progress().get(container.ref());
+            PeerProgress.Progress progress = peer.all().get(container.ref());
             if (stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)
                     && (progress == null || !progress.there().whole()
                             || progress.late().stream().anyMatch(slot -> slot.since().isAfter(lately)))) {
@@ -500,7 +506,7 @@ public final class Replicator implements AutoCloseable {
                     : "the other site answered " + answer);
         }
         rootKeys.remember(rootKey);
-        if (!sent.stream().map(ContainerEntry::ref).allMatch(sender.progress()::containsKey)) {
+        if (!sent.stream().map(ContainerEntry::ref).allMatch(peer.all()::containsKey)) {
             // A pause needs its bucket, and has to precede the lifecycle rules.
             settings.compare(site);
         }
@@ -541,7 +547,7 @@ public final class Replicator implements AutoCloseable {
         problems.keySet().retainAll(known);
         resendUpTo.keySet().retainAll(known);
         for (ContainerEntry container : sent) {
-            if (!notMade.containsKey(container.ref()) && !sender.progress().containsKey(container.ref())) {
+            if (!notMade.containsKey(container.ref()) && !peer.all().containsKey(container.ref())) {
                 send(container.ref());
             }
         }
@@ -550,7 +556,7 @@ public final class Replicator implements AutoCloseable {
 
     /** Implements {@link ReplicatedBuckets.ReplicationStopper}. */
     private void stopReplicating(ContainerRef container, boolean forGood) throws IOException, ObjectStoreException {
-        if (sender.progress().containsKey(container)) {
+        if (peer.all().containsKey(container)) {
             replicatedBuckets.addRetainedAtPeer(container);
         }
         var packs = new SharedPacks(siteContext);
@@ -602,7 +608,7 @@ public final class Replicator implements AutoCloseable {
                     lockBucket(container.ref());
                     try {
                         buckets.add(
-                                sender.compare(container.ref(), container.name().value(), settings.owesExemptions()));
+                                comparer.compare(container.ref(), container.name().value(), settings.owesExemptions()));
                     } finally {
                         sending.remove(container.ref());
                     }
@@ -631,12 +637,12 @@ public final class Replicator implements AutoCloseable {
     }
 
     public long lateObjectCount() {
-        return sender.progress().values().stream().mapToLong(progress -> progress.there().late()).sum();
+        return peer.all().values().stream().mapToLong(progress -> progress.there().late()).sum();
     }
 
     /** Returns a lower bound on the objects that have been late since before the given time. */
     public long countLateSince(Instant time) {
-        return sender.progress().values().stream().flatMap(progress -> progress.late().stream())
+        return peer.all().values().stream().flatMap(progress -> progress.late().stream())
                 .filter(slot -> slot.since().isBefore(time)).count();
     }
 
@@ -647,7 +653,7 @@ public final class Replicator implements AutoCloseable {
 
     /** Returns whether the peer has set aside all its divergent writes in the container. */
     public boolean hasPeerRolledBack(ContainerRef container) {
-        ChangeSender.Progress known = sender.progress().get(container);
+        PeerProgress.Progress known = peer.all().get(container);
         try {
             return known != null && known.there().position() <= Section.lastCommonPosition(known.there().epochs(),
                     stream.replicationState(container).epochs());
@@ -675,7 +681,7 @@ public final class Replicator implements AutoCloseable {
         if (!stream.isFollowed(container, ChangeSender.FOLLOWER)) {
             return Optional.empty();
         }
-        Optional<ChangeSender.Progress> known = Optional.ofNullable(sender.progress().get(container));
+        Optional<PeerProgress.Progress> known = Optional.ofNullable(peer.all().get(container));
         long since = directory.changeLog().read(ChangeSender.FOLLOWER, container,
                 1) instanceof Feed.Changes<Change>(var next)
                 && !next.isEmpty()

@@ -62,6 +62,8 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
     public static final String EARLIER_DIVERGENCE_RULE = "left behind earlier";
     /** The reason reported when an inline object cannot be replicated. */
     public static final String DAMAGED_REASON = "its bytes are damaged at the other site";
+    /** The reason reported for an object that nobody can ever read again, and that therefore blocks no bucket. */
+    public static final String SHREDDED_REASON = "its encryption key was shredded; delete it at the primary";
     /** The peer site's follower name, which is also the pseudo policy name of versions that it deleted. */
     public static final String SITE_FOLLOWER = "site";
     /** Retaining a replica of this name keeps the container's present packs, which the peer site's copy points to. */
@@ -273,8 +275,29 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
     public enum Order {
         /** The section has {@link Section#showAt}. */
         DEFER,
+        /** As {@link #DEFER}, and the section also captures a {@link Checkpoint} at the end of the change log. */
+        CAPTURE,
         /** The slot is late until its last change arrives, because one of the sites is below format level 27. */
         MARK_LATE
+    }
+
+    /**
+     * A position at which the secondary can show a bucket although some keys keep changing. A deferred section has
+     * already carried the state that those slots had at this position, so their later writes delay nothing before it.
+     */
+    public record Checkpoint(long position, List<CapturedSlot> slots) {
+        public record CapturedSlot(ObjectKey key, VersionId slot) {}
+
+        public Checkpoint {
+            slots = List.copyOf(slots);
+        }
+
+        /** Returns the checkpoint of a section that was built with {@link Order#CAPTURE}, if it has to be deferred. */
+        public static Optional<Checkpoint> capturedBy(Section section) {
+            return section.showAt().map(position -> new Checkpoint(position,
+                    section.items().stream().filter(item -> !(item instanceof Item.Late))
+                            .map(item -> new CapturedSlot(item.key(), item.slot())).toList()));
+        }
     }
 
     /**
@@ -290,10 +313,11 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
      * @param mayOmit present if the section may have {@link Section#omitsAfter}
      * @param order present if no change may become visible before an earlier one
      * @param rewrites the result of an earlier search, which spares an ordered section most of its own
+     * @param checkpoint the position after the peer's at which the section must end at the latest
      */
     public record Ask(String follower, Standing there, List<LateSlot> again, Map<VersionId, String> unsendable,
             Map<String, String> readable, int most, long data, Optional<Boolean> mayOmit, Optional<Order> order,
-            Optional<Rewrites> rewrites) {
+            Optional<Rewrites> rewrites, Optional<Checkpoint> checkpoint) {
         public Ask {
             readable = Map.copyOf(readable);
             again = List.copyOf(again);

@@ -95,6 +95,7 @@ import io.spillway.cluster.directory.container.site.ReplicationProgressRow;
 import io.spillway.cluster.directory.container.site.SectionBuilder;
 import io.spillway.cluster.directory.container.site.SectionOrder;
 import io.spillway.cluster.directory.container.site.SlotDigest;
+import io.spillway.cluster.directory.container.site.SlotExporter;
 import io.spillway.cluster.directory.container.version.FileTimeTable;
 import io.spillway.cluster.directory.container.version.Listings;
 import io.spillway.cluster.directory.container.version.LockedWalk;
@@ -601,7 +602,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public Optional<Section.Item.Version> lend(ObjectKey key, VersionId slot) {
-        return SectionBuilder.exportVersion(file, key, slot);
+        return SlotExporter.exportVersion(file, key, slot);
     }
 
     @Override

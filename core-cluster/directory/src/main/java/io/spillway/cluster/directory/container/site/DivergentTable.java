@@ -80,7 +80,7 @@ public final class DivergentTable {
             saveExemptions(tx, position, changes);
             if (position == 0 && !latest.containsKey(new Subject(Kind.SETTINGS, VersionId.NULL))) {
                 // A bucket that was never replicated has no change log. Without objects, nothing else would list it.
-                Section.Settings settings = SectionBuilder.loadBucketSettings(tx.file(), tx.header());
+                Section.Settings settings = SlotExporter.loadBucketSettings(tx.file(), tx.header());
                 if (!settings.equals(DivergentChange.UNCONFIGURED) || changes.isEmpty()
                         && Listings.listVersionRows(tx.file(), new byte[0], KeyRange.afterAllKeys(), 1).isEmpty()) {
                     store(tx, DivergentChange.ofNewBucket(nextId(tx), tx.instant(), settings));
@@ -127,7 +127,7 @@ public final class DivergentTable {
     private static void saveChanges(Transaction tx, long position, Subject subject, Change change) {
         Kind kind = subject.kind();
         if (kind == Kind.SETTINGS) {
-            Section.Settings settings = SectionBuilder.loadBucketSettings(tx.file(), tx.header());
+            Section.Settings settings = SlotExporter.loadBucketSettings(tx.file(), tx.header());
             store(tx, new DivergentChange(nextId(tx), kind, position, change.time(), Optional.empty(), VersionId.NULL,
                     Optional.empty(), Optional.of(settings), settings.locking().isPresent()));
             return;

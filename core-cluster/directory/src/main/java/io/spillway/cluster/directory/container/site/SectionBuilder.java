@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.container.site;
 
-import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,40 +15,20 @@ import java.util.Set;
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.ChangeLog.Mark;
 import io.spillway.cluster.api.change.ChangeLog.Slot;
-import io.spillway.cluster.api.digest.Digests;
-import io.spillway.cluster.api.location.Location;
-import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
-import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
-import io.spillway.cluster.api.object.Tags;
-import io.spillway.cluster.api.transition.Intent.Movement;
-import io.spillway.cluster.api.transition.TransitionState.Planned;
-import io.spillway.cluster.directory.Metachunk;
-import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.Ask;
 import io.spillway.cluster.directory.Section.Epoch;
 import io.spillway.cluster.directory.Section.Item;
-import io.spillway.cluster.directory.Section.Pointer;
 import io.spillway.cluster.directory.Section.Settings;
 import io.spillway.cluster.directory.Section.Stretch;
 import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.cluster.directory.container.Header;
 import io.spillway.cluster.directory.container.KeyRange;
-import io.spillway.cluster.directory.container.location.MetachunkTable;
-import io.spillway.cluster.directory.container.location.VerificationTable;
-import io.spillway.cluster.directory.container.move.IntentCommands;
-import io.spillway.cluster.directory.container.move.IntentTable;
-import io.spillway.cluster.directory.container.policy.ReadTable;
-import io.spillway.cluster.directory.container.setting.LifecycleTable;
-import io.spillway.cluster.directory.container.setting.NotificationTable;
-import io.spillway.cluster.directory.container.setting.SettingTable;
-import io.spillway.cluster.directory.container.setting.TagTable;
 import io.spillway.cluster.directory.container.version.Listings;
 import io.spillway.cluster.directory.container.version.Renames;
 import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.VersionRow.Placement;
 import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
 
@@ -57,8 +36,6 @@ import io.spillway.cluster.directory.sqlite.Database;
 public final class SectionBuilder {
     /** The maximum number of changes, and of slots, read for one section. */
     private static final int MAX_ROWS = Section.MAX_CHANGES;
-    /** The encoded size of a plain object with all checksums, without its key and data. */
-    private static final int PLAIN_ITEM_BYTES = 1_000;
     /** This many objects are sent in parallel before a section, whatever their size. */
     private static final int PARALLEL_TRANSFERS = 8;
     /** The encoded size of a metachunk description that is sent before the section. */
@@ -74,21 +51,20 @@ public final class SectionBuilder {
     private final Header header;
     private final Ask request;
     private final ReplicatedHistory.Outgoing history;
+    private final SlotExporter slots;
     private final List<Item> items = new ArrayList<>();
     private final Set<SlotKey> addedSlots = new HashSet<>();
     private final Map<VersionId, Section.Renamed> renamed = new LinkedHashMap<>();
     private final boolean hasRenames;
     /** Whether some slots lack their data here too, because this site was promoted before it arrived. */
     private final boolean hasSlotsWithoutData;
-    /** Whether remote objects are retained while the follower references them. If not, it is sent no pointers. */
-    private final boolean sendsPointers;
     private int bytes;
     /** The total size and number of the objects whose data is sent before the section. */
     private long transferBytes;
     private int transferCount;
     private Optional<Mark> omitsAfter = Optional.empty();
     private Optional<Long> showAt = Optional.empty();
-    /** The first object that an ordered section cannot do without, and cannot send now. */
+    /** The first object that an ordered section needs but cannot send now. */
     private Optional<Item> blocker = Optional.empty();
 
     record SlotKey(ObjectKey key, VersionId slot) {
@@ -104,8 +80,7 @@ public final class SectionBuilder {
         this.history = new ReplicatedHistory.Outgoing(file, header, request.there().received());
         this.hasRenames = Renames.hasRenames(file);
         this.hasSlotsWithoutData = ReplicationProgressRow.countLate(file) > 0;
-        this.sendsPointers = !request.readable().isEmpty() && ChangeTable.followers(file).stream()
-                .anyMatch(each -> each.name().equals(request.follower()) && each.points() && !each.dropped());
+        this.slots = new SlotExporter(file, request.follower(), request.readable(), request.unsendable());
     }
 
     /** Returns the next section, or empty if the follower is up to date or unknown. */
@@ -116,7 +91,7 @@ public final class SectionBuilder {
             Optional<Section> next = new SectionBuilder(file,
                     new Ask(request.follower(), request.there(), request.again(), request.unsendable(),
                             request.readable(), maxBytes,
-                            request.data(), request.mayOmit(), request.order(), request.rewrites()))
+                            request.data(), request.mayOmit(), request.order(), request.rewrites(), request.checkpoint()))
                     .buildNext();
             // A limit of 1 leaves one item, and 0 only the settings.
             int least = next.filter(section -> section.settings().isPresent() && !section.items().isEmpty()).isPresent()
@@ -129,15 +104,6 @@ public final class SectionBuilder {
                 return next;
             }
         }
-    }
-
-    /** Returns a slot's version for a site that lacks it, or empty if it is missing or damaged. */
-    public static Optional<Item.Version> exportVersion(Database file, ObjectKey key, VersionId slot) {
-        Ask all = new Ask("", ReplicationProgressRow.progress(file, Header.load(file)), List.of(), Map.of(), Map.of(),
-                Integer.MAX_VALUE, 0, Optional.empty(), Optional.empty(), Optional.empty());
-        SectionBuilder sections = new SectionBuilder(file, all);
-        return VersionTable.findRow(file, key, slot).map(sections::toItem).filter(Item.Version.class::isInstance)
-                .map(Item.Version.class::cast);
     }
 
     private Optional<Section> buildNext() {
@@ -167,23 +133,33 @@ public final class SectionBuilder {
         boolean needsInitialSync = !request.there().whole() && request.there().seeded().isEmpty();
         if (gap || needsInitialSync) {
             return Optional
-                    .of(assembleSection(header.lastChange, Optional.of(loadBucketSettings(file, header)),
+                    .of(assembleSection(header.lastChange, Optional.of(SlotExporter.loadBucketSettings(file, header)),
                             Optional.of(addRange(Optional.empty()))));
         }
-        List<Change> changes = ChangeTable.listAfter(file, from, MAX_ROWS);
-        return buildFrom(changes, changes.size() < MAX_ROWS ? header.lastChange : changes.getLast().position());
+        long end = request.checkpoint().map(Section.Checkpoint::position).orElse(header.lastChange);
+        List<Change> changes = ChangeTable.listAfter(file, from, MAX_ROWS).stream()
+                .takeWhile(change -> change.position() <= end).toList();
+        return buildFrom(changes, changes.size() < MAX_ROWS ? end : changes.getLast().position());
     }
 
     /** @param end the position at which the section ends if all these changes fit */
     private Optional<Section> buildFrom(List<Change> changes, long end) {
         long from = request.there().received();
-        var order = new SectionOrder(file, request.order().isPresent() ? changes : List.of(), request.rewrites());
+        var order = new SectionOrder(file, request.order().isPresent() ? changes : List.of(), request.rewrites(), request.checkpoint());
         boolean marksLate = request.order().equals(Optional.of(Section.Order.MARK_LATE));
+        boolean captures = request.order().equals(Optional.of(Section.Order.CAPTURE));
+        if (captures) {
+            capture(SectionOrder.findBusySlots(file, request.there().position()), request.most() / 2);
+            capture(SectionOrder.findRecentSmallSlots(file, request.there().position()), request.most() * 3 / 4);
+            order.waitFor(header.lastChange);
+        }
         boolean settings = false;
         int taken = 0;
         for (Change change : changes) {
-            // A peer that cannot defer a section gets as much as fits, so that fewer slots are late there.
-            if (marksLate && order.showAt(change.position() - 1).isPresent() ? bytes >= request.most() : isFull()) {
+            // A peer that cannot defer sections gets as many changes as fit, so that fewer slots are late there.
+            boolean full = marksLate && order.showAt(change.position() - 1).isPresent() ? bytes >= request.most() : isFull();
+            // The secondary stores a deferred section only if it has a change.
+            if (full && !(captures && taken == 0)) {
                 break;
             }
             // Counted, so that the smallest section holds the settings alone.
@@ -191,14 +167,14 @@ public final class SectionBuilder {
             bytes += history.add(change);
             if (order.postpone(change)) {
                 change.slot().map(Slot::key).ifPresent(this::addRenames);
-                bytes += marksLate ? change.slot().map(slot -> sizeOfPlainItem(slot.key())).orElse(0) : 0;
+                bytes += marksLate ? change.slot().map(slot -> SlotExporter.sizeOfPlainItem(slot.key())).orElse(0) : 0;
             } else {
                 settings |= change.slot().isEmpty();
                 change.slot().map(SlotKey::of)
                         .ifPresent(slot -> addChangedSlot(change.kind(), slot.key(), slot.slot()));
             }
             if (ChangeTable.MAINTENANCE_KINDS.contains(change.kind())) {
-                // No client has made this change, so none can depend on it.
+                // No client write can depend on a maintenance change, so its object blocks nothing.
                 blocker = Optional.empty();
             } else if (blocker.isPresent()) {
                 return taken == 0
@@ -214,7 +190,9 @@ public final class SectionBuilder {
             order.postponedBeyond(to).forEach(slot -> items.add(new Item.Late(slot.key(), slot.slot(),
                     "it has changed again, and its last change has not arrived yet")));
         } else if (request.order().isPresent() && taken > 0) {
-            order.endAfter(changes.get(taken - 1), changes.stream().skip(taken).findFirst());
+            if (request.checkpoint().filter(checkpoint -> checkpoint.position() == to).isEmpty()) {
+                order.endAfter(changes.get(taken - 1), changes.stream().skip(taken).findFirst());
+            }
             renamed.values().forEach(version -> order.waitFor(version.stamp()));
             showAt = order.showAt(to);
         }
@@ -224,7 +202,18 @@ public final class SectionBuilder {
         return to == from && items.isEmpty() && stretch.isEmpty() && !isFull()
                 ? Optional.empty()
                 : Optional.of(assembleSection(to,
-                        settings ? Optional.of(loadBucketSettings(file, header)) : Optional.empty(), stretch));
+                        settings ? Optional.of(SlotExporter.loadBucketSettings(file, header)) : Optional.empty(), stretch));
+    }
+
+    /** Adds the present state of slots ahead of their changes, until the section has the given size. */
+    private void capture(List<SlotKey> likelyToChange, int maxBytes) {
+        for (SlotKey slot : likelyToChange) {
+            Optional<VersionRow> row = VersionTable.findRow(file, slot.key(), slot.slot());
+            // A version that cannot be sent must block only the changes after its own.
+            if (bytes < maxBytes && row.map(slots::toItem).filter(Item.Late.class::isInstance).isEmpty()) {
+                addSlot(slot.key(), slot.slot(), row);
+            }
+        }
     }
 
     /**
@@ -255,7 +244,7 @@ public final class SectionBuilder {
         // A former primary may have changed its settings alone.
         boolean rejoins = !request.there().epochs().equals(epochs) && DivergentTable.tableExists(file);
         return new Section(epochs, from, to, complete, stretch,
-                rejoins ? Optional.of(loadBucketSettings(file, header)) : settings, items,
+                rejoins ? Optional.of(SlotExporter.loadBucketSettings(file, header)) : settings, items,
                 renamed.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(renamed.values())), omitsAfter,
                 history.upTo(to), showAt);
     }
@@ -313,10 +302,10 @@ public final class SectionBuilder {
             Item item = lateHere
                     ? new Item.Late(key, slot,
                             "neither site has the complete object: the primary never received its data")
-                    : row.map(this::toItem).orElseGet(() -> new Item.Gone(key, slot));
+                    : row.map(slots::toItem).orElseGet(() -> new Item.Gone(key, slot));
             items.add(item);
-            bytes += sizeOf(item);
-            if (item instanceof Item.Late && request.order().isPresent() && !lateHere && !request.retries(item)) {
+            bytes += SlotExporter.sizeOf(item);
+            if (item instanceof Item.Late late && request.order().isPresent() && !lateHere && !request.retries(item) && !late.reason().equals(Section.SHREDDED_REASON)) {
                 blocker = blocker.or(() -> Optional.of(item));
             }
             addRenames(key);
@@ -356,82 +345,5 @@ public final class SectionBuilder {
                 && transferBytes >= Math.max(request.most(), request.data());
     }
 
-    /** Returns an upper bound on an item's encoded size. Plain objects are estimated without encoding. */
-    private static int sizeOf(Item item) {
-        return item instanceof Item.Version version && version.head().attributes().equals(ObjectAttributes.NONE)
-                && version.pointer().isEmpty() && version.origin().isEmpty() && version.head().partSizes().isEmpty()
-                && version.head().tags().equals(Tags.NONE)
-                        ? sizeOfPlainItem(version.key())
-                                + version.body().map(body -> (int) body.length()).orElse(0)
-                        : Cbor.encode(item, Item.class).length;
-    }
 
-    private static int sizeOfPlainItem(ObjectKey key) {
-        return PLAIN_ITEM_BYTES + 3 * key.value().length();
-    }
-
-    private Item toItem(VersionRow row) {
-        if (row.isMarker()) {
-            return new Item.Marker(row.key(), row.version(), row.value().named(), row.value().stamp(), row.modified(),
-                    row.value().policy());
-        }
-        String reason = request.unsendable().get(row.version());
-        if (reason != null) {
-            return new Item.Late(row.key(), row.publicId(), reason);
-        }
-        Optional<Metachunk> body = inlineBodyOf(row);
-        if (body.filter(small -> !hasValidChecksum(small)).isPresent()) {
-            return new Item.Late(row.key(), row.publicId(), Section.DAMAGED_REASON);
-        }
-        ObjectVersion version = VersionTable.loadVersion(file, row);
-        return new Item.Version(version.head(), row.version(), row.value().named(), row.value().stamp(),
-                Instant.ofEpochMilli(row.created()), row.modified(), row.digest(), row.value().metachunks(), body,
-                remotePointerOf(row),
-                hasRenames ? Renames.find(file, row.version()).map(Renames.Keys::origin) : Optional.empty(),
-                Optional.ofNullable(row.exemptUntil()).map(Instant::ofEpochMilli),
-                Optional.ofNullable(row.lastRead()).map(Instant::ofEpochMilli), ReadTable.find(file, row));
-    }
-
-    /** Returns the location of a remote-only version, if the follower can read its target. */
-    private Optional<Pointer> remotePointerOf(VersionRow row) {
-        if (!sendsPointers || row.value().placement() != Placement.REMOTE
-                || !request.readable().containsKey(String.valueOf(row.value().target()))) {
-            return Optional.empty();
-        }
-        return VerificationTable.find(file, MetachunkTable.packIdOf(file, row.rawId()))
-                .filter(held -> held.object().fingerprint().equals(request.readable().get(held.object().target())))
-                .map(held -> new Pointer(held.object(),
-                        row.value().storageClass() == null ? "" : row.value().storageClass(), held.first(),
-                        MetachunkTable.listFromOffset(file, row.rawId(), 0, 1).getFirst(),
-                        IntentTable.findLatestForVersion(file, row.version())
-                                .filter(move -> move.movement() instanceof Movement.Tier)
-                                .map(move -> IntentCommands.withState(move, new Planned()))));
-    }
-
-    /** Verifies the checksum of an inline body, which is a single block. */
-    private static boolean hasValidChecksum(Metachunk small) {
-        return ByteBuffer.wrap(small.blocks().bytes()).getInt() == Digests
-                .crc32c(ByteBuffer.wrap(((Location.Inline) small.location()).bytes().bytes()));
-    }
-
-    /** The bytes of a small object, if they are in the file. */
-    private Optional<Metachunk> inlineBodyOf(VersionRow row) {
-        if (row.value().metachunks() != 1) {
-            return Optional.empty();
-        }
-        Metachunk only = MetachunkTable.of(file, row.rawId()).getFirst();
-        Location near = only.location() instanceof Location.Both(Location.Near here, RemoteCopy _)
-                ? here
-                : only.location();
-        return near instanceof Location.Inline
-                ? Optional.of(new Metachunk(only.index(), only.offset(), only.length(), only.blocks(), near))
-                : Optional.empty();
-    }
-
-    static Settings loadBucketSettings(Database file, Header header) {
-        return new Settings(header.versioning, Optional.ofNullable(header.locking), TagTable.load(file),
-                LifecycleTable.find(file), NotificationTable.load(file), Optional.ofNullable(header.maxObjects),
-                Optional.ofNullable(header.maxBytes),
-                Optional.of(SettingTable.load(file)).filter(documents -> !documents.isEmpty()));
-    }
 }

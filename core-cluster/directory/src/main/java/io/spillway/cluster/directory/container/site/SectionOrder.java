@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.change.ChangeLog.Change;
@@ -37,13 +38,28 @@ public final class SectionOrder {
               AND (%1$s) IN (SELECT %1$s FROM change WHERE position>?1 AND position<=?2)
             GROUP BY 1, 2 HAVING count(*)>1 OR min(position)>?2""".formatted(SLOT, CLIENT_POSITION);
 
-    /** As in {@link Rewrites}. */
+    private static final String SELECT_BUSY_SLOTS = """
+            SELECT %s FROM change WHERE position>? AND length(key)>0 AND %s>0
+            GROUP BY 1, 2 HAVING count(*)>1 ORDER BY count(*) DESC, max(position) DESC LIMIT ?""".formatted(SLOT, CLIENT_POSITION);
+    private static final String SELECT_RECENT_SMALL_SLOTS = """
+            SELECT %s FROM change WHERE position>? AND kind='PUT' AND size<=? ORDER BY position DESC LIMIT ?""".formatted(SLOT);
+    /** A checkpoint captures at most this many slots of each sort, which about fill one section. */
+    private static final int MAX_CAPTURED_SLOTS = 200;
+    /** Lock files are no larger than this. */
+    private static final int LOCK_FILE_BYTES = 4096;
+
+    /** Maps the position of each rewritten change to the position of its slot's last write. */
     private final Map<Long, Long> lastWrites = new HashMap<>();
     private final Map<SlotKey, Long> postponed = new LinkedHashMap<>();
+    private final Set<SlotKey> captured;
+    private final long checkpointPosition;
     private long showAt;
 
-    /** @param changes those that the section may cover; none if the bucket is unordered */
-    SectionOrder(Database file, List<Change> changes, Optional<Rewrites> known) {
+    /** @param changes the changes that the section may cover; empty if the bucket is unordered */
+    SectionOrder(Database file, List<Change> changes, Optional<Rewrites> known, Optional<Section.Checkpoint> checkpoint) {
+        captured = checkpoint.stream().flatMap(each -> each.slots().stream())
+                .map(slot -> new SlotKey(slot.key(), slot.slot())).collect(Collectors.toSet());
+        checkpointPosition = checkpoint.map(Section.Checkpoint::position).orElse(Long.MAX_VALUE);
         if (!changes.isEmpty()) {
             long from = changes.getFirst().position() - 1;
             long to = changes.getLast().position();
@@ -68,7 +84,17 @@ public final class SectionOrder {
         return new Rewrites(EpochTable.allEpochs(file).getLast(), from, to, last, found);
     }
 
-    /** The bucket's settings count as the empty slot. */
+    /** Returns the slots that clients have rewritten most often since a position, such as status files. */
+    static List<SlotKey> findBusySlots(Database file, long after) {
+        return file.queryAll(SELECT_BUSY_SLOTS, row -> toSlot(row.bytes(1), row.bytes(2)).orElseThrow(), after, MAX_CAPTURED_SLOTS);
+    }
+
+    /** Returns the slots of the newest small objects, which include the lock files that are about to be deleted. */
+    static List<SlotKey> findRecentSmallSlots(Database file, long after) {
+        return file.queryAll(SELECT_RECENT_SMALL_SLOTS, row -> toSlot(row.bytes(1), row.bytes(2)).orElseThrow(), after, LOCK_FILE_BYTES, MAX_CAPTURED_SLOTS);
+    }
+
+    /** Returns the position of each slot's last write. The empty key of the map stands for the bucket's settings. */
     private static Map<Optional<SlotKey>, Long> findLastWrites(Database file, long from, long to, long after) {
         return file.queryAll(SELECT_LAST_WRITES, row -> Map.entry(toSlot(row.bytes(1), row.bytes(2)), row.number(3)),
                 from, to, after).stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
@@ -90,13 +116,15 @@ public final class SectionOrder {
                         version.length == 0 ? VersionId.NULL : Ids.toVersionId(version)));
     }
 
-    /** Returns whether a later change of the same slot will carry its state. */
+    /** Returns whether the change is left out, because another section carries the state of its slot. */
     boolean postpone(Change change) {
         Long last = lastWrites.get(change.position());
         if (last == null) {
             return false;
         }
-        waitFor(last);
+        // The secondary already has the state that a captured slot had at the checkpoint.
+        boolean isCaptured = last > checkpointPosition && change.slot().map(SlotKey::of).filter(captured::contains).isPresent();
+        waitFor(isCaptured ? checkpointPosition : last);
         change.slot().ifPresent(slot -> postponed.put(SlotKey.of(slot), last));
         return true;
     }

@@ -80,7 +80,7 @@ public final class SlotDigest {
         Header header = Header.load(file);
         return new Check(header.lastChange, stretch, slots, bytes, remote, Ids.toHex(sha256.digest()),
                 stretch.after().isEmpty()
-                        ? Optional.of(SectionBuilder.loadBucketSettings(file, header))
+                        ? Optional.of(SlotExporter.loadBucketSettings(file, header))
                         : Optional.empty(),
                 Optional.of(exemptions), Optional.of(reads));
     }
