@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.admin.BackgroundJobAnswer;
@@ -31,8 +32,7 @@ public final class JobAlarms {
     private static final Duration FAILURE_ALARM_DURATION = Duration.ofDays(3);
     /** These kinds raise alarms that say more. */
     private static final Set<String> WITH_OWN_ALARMS = Set.of("import", "offload", "export", "put-back", "backup",
-            "salvage",
-            "policy");
+            "salvage", "policy", RecoveryTestSource.KIND);
 
     private final List<JobSource> allSources;
     private final List<JobSource> sources;
@@ -77,7 +77,8 @@ public final class JobAlarms {
         Set<String> titles = new HashSet<>();
         for (JobView view : jobs) {
             BackgroundJobAnswer job = view.toAnswer(List.of());
-            AlarmSubject subject = AlarmKind.JOB.of(job.id()).in(namespace);
+            Optional<JobView.OwnAlarm> own = view.ownAlarm();
+            AlarmSubject subject = own.map(JobView.OwnAlarm::subject).orElse(AlarmKind.JOB.of(job.id())).in(namespace);
             String title = job.kind() + " (" + job.title() + ")";
             boolean failed = titles.add(title) && view.state() == JobState.FAILED;
             if (!failed && !view.isBlocked()) {
@@ -88,8 +89,8 @@ public final class JobAlarms {
             if (failed
                     ? now.isBefore(since.plus(FAILURE_ALARM_DURATION))
                     : now.isAfter(since.plus(BLOCKED_ALARM_DELAY))) {
-                alarms.raise(subject, "%s %s: %s. See: spillway job show %s".formatted(title,
-                        failed ? "has failed" : "is blocked", job.problem(), job.id()));
+                alarms.raise(subject, own.map(JobView.OwnAlarm::cause).orElse("%s %s: %s".formatted(title,
+                        failed ? "has failed" : "is blocked", job.problem())) + ". See: spillway job show " + job.id());
             } else {
                 alarms.clear(subject);
             }

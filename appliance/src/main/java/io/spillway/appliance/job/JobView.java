@@ -18,6 +18,7 @@ import io.spillway.admin.BackgroundJobAnswer;
 import io.spillway.admin.WorkState;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.appliance.transfer.ActivityAnswers;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.job.JobAction;
 import io.spillway.cluster.api.job.JobRunner;
 import io.spillway.cluster.api.job.JobState;
@@ -45,6 +46,9 @@ final class JobView {
         void set(long bytesPerSecond) throws Exception;
     }
 
+    /** Replaces the general alarm of a failed job, which advises to repeat it. */
+    record OwnAlarm(AlarmSubject subject, String cause) {}
+
     /** Begins the ID of a job whose row cannot be decoded. */
     static final String UNREADABLE_ID_PREFIX = "unreadable:";
 
@@ -68,6 +72,7 @@ final class JobView {
     private String adviceForUnsupportedAction = "";
     private UnaryOperator<Assessment> scope = UnaryOperator.identity();
     private @Nullable Assessment ownAssessment;
+    private Optional<OwnAlarm> ownAlarm = Optional.empty();
 
     JobView(String id, String kind, String title, JobState state) {
         this.id = id;
@@ -140,6 +145,15 @@ final class JobView {
     JobView blockedIf(boolean fault) {
         blocked = fault;
         return this;
+    }
+
+    JobView withOwnAlarm(AlarmSubject subject, String cause) {
+        ownAlarm = Optional.of(new OwnAlarm(subject, cause));
+        return this;
+    }
+
+    Optional<OwnAlarm> ownAlarm() {
+        return ownAlarm;
     }
 
     boolean isBlocked() {

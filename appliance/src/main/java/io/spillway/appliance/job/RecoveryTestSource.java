@@ -13,7 +13,7 @@ import jakarta.inject.Singleton;
 @Singleton
 @Requires(beans = ClusterMembership.class)
 record RecoveryTestSource(RecoveryTestJobs tests) implements JobSource {
-    private static final String KIND = "recovery-test";
+    static final String KIND = "recovery-test";
 
     @Override
     public List<String> kinds() {

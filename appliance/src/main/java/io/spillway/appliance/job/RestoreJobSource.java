@@ -7,6 +7,7 @@ import java.util.Optional;
 import io.micronaut.context.annotation.Requires;
 import io.spillway.appliance.node.RestoreJob;
 import io.spillway.appliance.node.RestoreJobs;
+import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.verdict.JobClaims;
@@ -37,7 +38,7 @@ record RestoreJobSource(RestoreJobs restores) implements JobSource {
                 .addFailures(job.earlierProblems(), "problems that backup restore has reported")
                 .addFindings(job.findings());
         return job.state() == JobState.FAILED && !job.findings().isEmpty()
-                ? view.withAssessment(
+                ? view.withOwnAlarm(AlarmKind.RESTORE_INCOMPLETE.of(), job.findings().getFirst()).withAssessment(
                         JobClaims.assess(JobClaims.DONE, Instant.now(), job.id(), JobState.DONE, Optional.empty())
                                 .require(JobClaims.COMPLETE, false,
                                         job.problem().orElseThrow() + "; see: spillway job show " + job.id()))

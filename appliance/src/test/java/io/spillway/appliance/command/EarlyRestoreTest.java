@@ -144,7 +144,9 @@ class EarlyRestoreTest extends DisasterScenario {
                     .containsExactly("only-local", "two");
             assertThat(run(node, "object lost").out()).contains("only-local");
             write(s3, "second");
-            await(() -> run(node, "status").out().contains("restore (from cold) has failed"));
+            await(() -> run(node, "status").out().contains("spillway job show restore"));
+            assertThat(run(node, "status").out().replaceAll("\\s+", " "))
+                    .contains("incomplete restore", "the bytes of 1 object").doesNotContain("has failed", "repeated");
         }
     }
 

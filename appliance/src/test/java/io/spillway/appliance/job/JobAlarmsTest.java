@@ -21,7 +21,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 class JobAlarmsTest implements JobSource {
     private final SetClock clock = new SetClock(Instant.parse("2026-12-24T18:00:00Z"));
     private final AlarmBook book = new AlarmBook(clock);
-    private final JobAlarms alarms = new JobAlarms(List.of(this), book, clock);
+    private List<String> kinds = List.of("rollback");
+    private JobAlarms alarms = new JobAlarms(List.of(this), book, clock);
     private final StateStore rows = new StateStore.InMemoryStateStore();
     private final RecurringJobs runner = new RecurringJobs("upkeep", new JobRunner.Host(rows, () -> true, clock)) {
         @Override
@@ -42,7 +43,7 @@ class JobAlarmsTest implements JobSource {
 
     @Override
     public List<String> kinds() {
-        return List.of("rollback");
+        return kinds;
     }
 
     @Override
@@ -91,6 +92,14 @@ class JobAlarmsTest implements JobSource {
         JobView again = job("2", JobState.FAILED);
         assertThat(alarmsAfter(Duration.ZERO, again, failed)).hasSize(1);
         assertThat(alarmsAfter(Duration.ofDays(3), again, failed)).isEmpty();
+    }
+
+    @Test
+    void aFailedRecoveryTestRaisesNoSecondAlarm() {
+        kinds = List.of(RecoveryTestSource.KIND);
+        alarms = new JobAlarms(List.of(this), book, clock);
+
+        assertThat(alarmsAfter(Duration.ZERO, job("1", JobState.FAILED))).isEmpty();
     }
 
     @Test

@@ -149,6 +149,9 @@ public enum AlarmKind {
             "Find out what else writes to the target, and audit it"),
     RESTORE_CHECK(CRITICAL, "restore from target $1", "/targets",
             "a $0 may be incomplete", "Correct the cause, and back up again"),
+    RESTORE_INCOMPLETE(WARNING, "incomplete restore", "/work",
+            "the restore has ended, but could not recover everything",
+            "Upload again what spillway job show restore names; this alarm ends three days after the restore"),
     RECOVERY_TEST(CRITICAL, "recovery test of target $1", "/protection-report",
             "the $0 has failed or is overdue", "Correct the cause, and test again"),
     // Policies.
