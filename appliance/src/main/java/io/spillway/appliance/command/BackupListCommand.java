@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -18,9 +17,7 @@ import io.spillway.admin.RestorePointsAnswer;
 import io.spillway.admin.RestorePointsAnswer.BucketPoints;
 import io.spillway.admin.call.TargetCalls;
 import io.spillway.appliance.protect.RestorePoints;
-import io.spillway.cli.common.AnswerOptions;
-import io.spillway.cli.common.ApplianceOptions;
-import io.spillway.cli.common.ConsoleCommand;
+import io.spillway.cli.common.ClientCommand;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cli.tiering.TargetOptions;
 import io.spillway.cloud.api.CloudException;
@@ -46,7 +43,7 @@ import picocli.CommandLine.Spec;
         footer = {"%nExamples:", "  spillway backup list",
                 "  spillway backup list docs --from archive --type directory --path /mnt/archive \\",
                 "      --recovery-key /mnt/keys/recovery"})
-final class BackupListCommand extends ConsoleCommand implements Callable<Integer> {
+final class BackupListCommand extends ClientCommand {
     @Parameters(arity = "0..1", paramLabel = "BUCKET",
             description = "Show each backup of this bucket (default: one line for each bucket).")
     private Optional<String> bucket = Optional.empty();
@@ -68,12 +65,6 @@ final class BackupListCommand extends ConsoleCommand implements Callable<Integer
     @Option(names = "--scratch", paramLabel = "DIR",
             description = "With --type: where to put the fetched metadata meanwhile (default: TMPDIR or /tmp).")
     private Optional<Path> scratch = Optional.empty();
-
-    @Mixin
-    private final ApplianceOptions appliance = new ApplianceOptions();
-
-    @Mixin
-    private final AnswerOptions answer = new AnswerOptions();
 
     @Spec
     private CommandSpec command = CommandSpec.create();
@@ -139,7 +130,7 @@ final class BackupListCommand extends ConsoleCommand implements Callable<Integer
         TextTable table = new TextTable("BUCKET", "KEPT", "OLDEST BACKUP", "NEWEST BACKUP", "HISTORY SINCE");
         for (BucketPoints one : points.buckets()) {
             boolean none = one.backups().isEmpty();
-            table.add(one.bucket(), one.backups().size(), none ? "-" : roundUp(one.backups().getFirst().made()),
+            table.add(one.bucket() + (one.deleted() ? " (deleted)" : ""), one.backups().size(), none ? "-" : roundUp(one.backups().getFirst().made()),
                     none ? "-" : roundUp(one.backups().getLast().made()),
                     one.historySince() == null ? "-" : roundUp(one.historySince()));
         }
@@ -158,10 +149,13 @@ final class BackupListCommand extends ConsoleCommand implements Callable<Integer
             TextTable table = new TextTable("MADE", "TARGET", "KIND", "METADATA");
             one.backups().forEach(backup -> table.add(backup.made(), backup.target(),
                     backup.incremental() ? "incremental" : "full", new DataSize(backup.bytes())));
+            if (one.deleted()) {
+                text.append("Deleted bucket; name an earlier time to: spillway backup export --as-of TIME\n");
+            }
             text.append(one.backups().isEmpty() ? "bucket " + one.bucket() + " has no backup\n" : table);
             if (one.historySince() != null) {
-                text.append("The history has every moment since %s: spillway bucket export --as-of TIME%n"
-                        .formatted(one.historySince()));
+                text.append("The history has every moment since %s: spillway bucket %s TIME%n"
+                        .formatted(one.historySince(), one.deleted() ? "rollback --to" : "export --as-of"));
             }
         }
         return text.toString();

@@ -7,16 +7,13 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.RecoveryReportAnswer;
 import io.spillway.admin.RecoveryTestAnswer;
 import io.spillway.admin.call.ProtectionCalls;
-import io.spillway.cli.common.AnswerOptions;
-import io.spillway.cli.common.ApplianceOptions;
-import io.spillway.cli.common.ConsoleCommand;
+import io.spillway.cli.common.ClientCommand;
 import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.common.MomentConverter;
 import io.spillway.cli.text.Paragraph;
@@ -25,13 +22,12 @@ import io.spillway.cluster.api.text.PrintableWriter;
 import io.spillway.dashboard.protect.RecoveryPages;
 import io.spillway.transfer.folder.Posix;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(name = "report", description = {"Writes a dated report on recovery, for auditors.",
         "It has each bucket's promised and reached recovery point, the recovery tests, and all that is not protected."},
         footer = {"%nExample:", "  spillway backup report --since 2026-10-01 --html recovery.html"})
-final class RecoveryReportCommand extends ConsoleCommand implements Callable<Integer> {
+final class RecoveryReportCommand extends ClientCommand {
     /** The page has the others. */
     private static final int TESTS_SHOWN = 5;
 
@@ -40,10 +36,6 @@ final class RecoveryReportCommand extends ConsoleCommand implements Callable<Int
     private Instant since = Instant.EPOCH;
     @Option(names = "--html", paramLabel = "FILE", description = "Also write the report as one self-contained page.")
     private Optional<Path> html = Optional.empty();
-    @Mixin
-    private final ApplianceOptions appliance = new ApplianceOptions();
-    @Mixin
-    private final AnswerOptions answer = new AnswerOptions();
 
     @Override
     public Integer call() throws Exception {

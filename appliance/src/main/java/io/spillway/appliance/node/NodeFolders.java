@@ -24,6 +24,7 @@ import io.spillway.membership.ClusterJoin;
 public final class NodeFolders {
     /** The names in a data directory that more than one part knows. */
     public static final String DIRECTORY = "directory";
+    public static final String SCRATCH = "scratch";
     public static final String NATIVE = "native";
     public static final String MASTER_KEY = "master.key";
 

@@ -1,6 +1,7 @@
 package io.spillway.appliance.protect;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -8,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -16,8 +18,8 @@ import io.spillway.admin.RestorePointsAnswer.BucketPoints;
 import io.spillway.admin.RestorePointsAnswer.RestorePoint;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.name.ClusterId;
-import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableBackupException;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.container.backup.BackupIncrement;
@@ -41,17 +43,19 @@ public final class RestorePoints {
         problems.add(problem);
     }
 
-    /** Adds a bucket with its backups in the targets added so far. */
-    public void addBucket(String name, ContainerRef container, Optional<Instant> historySince) {
-        buckets.add(new BucketPoints(name, historySince.orElse(null), catalogs.entrySet().stream()
+    /** Adds a bucket with its backups in the targets added so far, unless it is deleted and nothing is left. */
+    public void addBucket(String name, ContainerRef container, boolean deleted, Optional<Instant> historySince) {
+        List<RestorePoint> backups = catalogs.entrySet().stream()
                 .flatMap(target -> target.getValue().restorable(container).stream()
-                        .map(backup -> new RestorePoint(backup.made(), target.getKey(), backup.incremental(),
-                                backup.bytes())))
-                .sorted(Comparator.comparing(RestorePoint::made)).toList()));
+                        .map(backup -> new RestorePoint(backup.made(), target.getKey(), backup.incremental(), backup.bytes())))
+                .sorted(Comparator.comparing(RestorePoint::made)).toList();
+        if (!deleted || !backups.isEmpty() || historySince.isPresent()) {
+            buckets.add(new BucketPoints(name, deleted, historySince.orElse(null), backups));
+        }
     }
 
     public RestorePointsAnswer toAnswer() {
-        return new RestorePointsAnswer(buckets.stream().sorted(Comparator.comparing(BucketPoints::bucket)).toList(),
+        return new RestorePointsAnswer(buckets.stream().sorted(Comparator.comparing(BucketPoints::bucket).thenComparing(BucketPoints::deleted)).toList(),
                 problems);
     }
 
@@ -61,29 +65,41 @@ public final class RestorePoints {
         var points = new RestorePoints();
         BackupCatalog catalog = BackupCatalog.list(target.store(), cluster);
         points.addTarget(target.name(), catalog);
-        catalog.readNames(target, scratch, new BackupNames(), points::addProblem).forEach((container, name) -> {
-            if (bucket.orElse(name.value()).equals(name.value())) {
-                points.addBucket(name.value(), container, Optional.empty());
+        catalog.readNames(target, scratch, new BackupNames(), points::addProblem).forEach((container, found) -> {
+            String name = found.name().value();
+            if (bucket.orElse(name).equals(name)) {
+                points.addBucket(name, container, found.deleted(), Optional.empty());
             }
         });
         return points.toAnswer();
     }
 
+    /** Reads the names of the deleted buckets that only a target's backups still know. */
+    public Map<ContainerRef, BackupCatalog.Bucket> readDeletedBuckets(Target target, BackupCatalog catalog, Set<ContainerRef> known, Path scratch)
+            throws CloudException, RestoreException, IOException {
+        Path folder = Files.createTempDirectory(Files.createDirectories(scratch), "names-");
+        try {
+            return catalog.readOtherNames(known, Instant.MAX, target, folder, new BackupNames(), this::addProblem);
+        } finally {
+            FileTrees.delete(folder);
+        }
+    }
+
     private record BackupNames() implements BackupCatalog.NameReader {
         @Override
-        public Map<ContainerRef, ContainerName> readNamespace(Path backup) throws UnusableBackupException {
+        public Map<ContainerRef, BackupCatalog.Bucket> readNamespace(Path backup) throws UnusableBackupException {
             NamespaceRestore.verifyBackup(backup);
             try (NamespaceRestore namespace = NamespaceRestore.open(backup)) {
-                return namespace.entries().stream().filter(entry -> entry.state() != ContainerEntry.State.DRAINING)
-                        .collect(Collectors.toMap(ContainerEntry::ref, ContainerEntry::name));
+                return namespace.entries().stream().collect(Collectors.toMap(ContainerEntry::ref,
+                        entry -> new BackupCatalog.Bucket(entry.name(), entry.state() == ContainerEntry.State.DRAINING)));
             }
         }
 
         @Override
-        public Optional<ContainerName> readContainer(Path backup, ContainerRef container)
+        public BackupCatalog.Bucket readContainer(Path backup, ContainerRef container)
                 throws UnusableBackupException {
-            return Optional.of(ContainerRestore.verifyBackup(backup, container))
-                    .filter(ContainerRestore.BackupSummary::open).map(ContainerRestore.BackupSummary::name);
+            ContainerRestore.BackupSummary summary = ContainerRestore.verifyBackup(backup, container);
+            return new BackupCatalog.Bucket(summary.name(), !summary.open());
         }
 
         @Override

@@ -6,6 +6,7 @@ import java.time.Clock;
 
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.node.NodeFolders;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.job.JobHistory;
@@ -48,7 +49,6 @@ import jakarta.inject.Singleton;
 @Factory
 final class TieringFactory {
     /** Copies of container files on their way to a target; what a crash leaves there is overwritten. */
-    private static final String SCRATCH_FOLDER = "scratch";
     private static final String MOVED_TODAY = "moved-today";
 
     private final Configuration configuration;
@@ -97,7 +97,7 @@ final class TieringFactory {
                 targets, policies, copies,
                 new TieringPorts.Node(identity.cluster(),
                         new LeaderTerm(directory, identity.node(), membership.peers()),
-                        configuration.node().data().resolve(SCRATCH_FOLDER)),
+                        configuration.node().data().resolve(NodeFolders.SCRATCH)),
                 directoryPorts(directory.led(), directory.led().transitions()));
         var engine = shutdown.add("tiering engine", new TieringEngine(ports, configuration.tier().engine(),
                 new TieringTools(clock, random, Failpoints.NONE)));

@@ -134,6 +134,8 @@ class BackupExportTest extends DisasterScenario {
 
         export(0, "docs", "--as-of", before);
         assertThat(out().resolve("k")).hasBinaryContent(content("k"));
+        assertThat(run("list").out()).contains("docs (deleted)");
+        assertThat(run("list", "docs").out()).contains("Deleted bucket", "backup export", "cold");
 
         var _ = moment();
         tier(production, "docs", "k", content("other"), "cold");

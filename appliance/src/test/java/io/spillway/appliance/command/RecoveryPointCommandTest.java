@@ -50,6 +50,21 @@ class RecoveryPointCommandTest extends ServedScenario {
     }
 
     @Test
+    void theListOfBackupsHasDeletedBuckets() throws Exception {
+        swift("PUT", "films/k", "old");
+        run(0, "backup create --to cold");
+        swift("DELETE", "films/k", "");
+        swift("DELETE", "films", "");
+        assertThat(run(0, "backup list")).contains("films (deleted)");
+
+        run(0, "backup create --to cold");
+        swift("PUT", "films", "");
+        assertThat(run(0, "backup list")).contains("films (deleted)", "films 0");
+        assertThat(run(0, "backup list films")).contains("Deleted bucket", "cold full");
+        assertThat(run(1, "backup list flims")).contains("flims");
+    }
+
+    @Test
     void whatArrivedAfterTheRecoveryPointIsSetAsideUntilItIsTakenOrDiscarded() throws Exception {
         for (String key : List.of("deleted", "edited", "replaced", "contested", "dropped")) {
             swift("PUT", "films/" + key, "old");
@@ -84,7 +99,9 @@ class RecoveryPointCommandTest extends ServedScenario {
 
         run(0, "bucket protection films --wait");
 
+        assertThat(run(4, "object lost")).contains("films/pack", "bucket history purge");
         run(0, "bucket history purge films --before 0s --yes");
+        await(() -> CommandRun.of("object", "lost", "--data", node.data()).code() == 0);
         run(4, "bucket later-writes take films --prefix absent --yes");
         assertThat(run(0, "bucket later-writes discard films --prefix unwanted --yes")).contains("Discarded 3 writes");
         assertThat(run(4, "bucket later-writes take films --yes")).contains("Took 3 writes",

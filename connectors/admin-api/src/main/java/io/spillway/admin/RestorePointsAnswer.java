@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 public record RestorePointsAnswer(List<BucketPoints> buckets, List<String> problems) {
     /**
      * A bucket's backups, oldest first. The appliance's history has every moment from {@code historySince} on; that is
-     * null if the bucket has none, or if no appliance was asked.
+     * null if the bucket has none, or if no appliance was asked. A {@code deleted} bucket may share its name with other buckets.
      */
     @Serdeable
     @JsonInclude(JsonInclude.Include.ALWAYS)
-    public record BucketPoints(String bucket, @Nullable Instant historySince, List<RestorePoint> backups) {}
+    public record BucketPoints(String bucket, boolean deleted, @Nullable Instant historySince, List<RestorePoint> backups) {}
 
     /** A backup that was {@code made} at a time. A restore of it downloads {@code bytes} of metadata. */
     @Serdeable

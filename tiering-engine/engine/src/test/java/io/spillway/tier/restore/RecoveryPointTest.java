@@ -20,6 +20,7 @@ import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.tier.backup.BackupKeys;
 import io.spillway.tier.backup.BackupName;
 import io.spillway.tier.backup.StoredBackups;
+import io.spillway.tier.evidence.LostVersions;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.protect.LaterWriteReview;
 import io.spillway.tier.run.RunRequest;
@@ -118,6 +119,21 @@ class RecoveryPointTest extends ProtectedScenario {
         node = open();
 
         assertThat(node.directory().transitions().openIntents(bucket, Optional.empty(), 1)).isEmpty();
+    }
+
+    @Test
+    void aPurgeEndsTheReportOfAWriteThatTheRestoreLeftOut() throws Exception {
+        protect(BOTH);
+        var _ = moment();
+        node.put("pack", bytes(1, SMALL));
+        var _ = restoreNewestBackup();
+        var lost = new LostVersions(node.engine().readability());
+        assertThat(lost.page(Optional.empty()).versions()).singleElement().matches(LostVersions.LostVersion::history);
+
+        history().purge(bucket, moment());
+        collectLocal();
+
+        assertThat(lost.page(Optional.empty()).versions()).isEmpty();
     }
 
     private void changeRandomly(Random random) throws Exception {
