@@ -436,7 +436,7 @@ public final class SitePair implements AutoCloseable {
         return assess(report, Depth.LISTING);
     }
 
-    /** Has the secondary read data for the verdict, unless the depth is a listing. */
+    /** Asks the secondary to read object data for the verdict, unless the depth is a listing. */
     public Assessment assess(VerificationReport report, Depth depth) throws IOException {
         return requireSession().readiness().assess(report, depth);
     }

@@ -54,7 +54,8 @@ class InitialSyncTest extends TwoSites {
     private Section next(Standing there) throws Exception {
         return a.node().directory().stream()
                 .nextSection(bucket, new Section.Ask(Section.SITE_FOLLOWER, there, List.of(), Map.of(),
-                        Map.of(), SECTION_BYTES, 0, Optional.of(true), Optional.empty(), Optional.empty(), Optional.empty()))
+                        Map.of(), SECTION_BYTES, 0, Optional.of(true), Optional.empty(), Optional.empty(),
+                        Optional.empty()))
                 .orElseThrow();
     }
 

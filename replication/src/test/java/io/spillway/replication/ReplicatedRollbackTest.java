@@ -98,7 +98,8 @@ class ReplicatedRollbackTest extends TwoSites {
         DirectoryStream there = b.node().directory().stream();
         there.applySection(bucket,
                 a.node().directory().stream().nextSection(bucket, new Section.Ask(Section.SITE_FOLLOWER,
-                        there.replicationState(bucket), List.of(), Map.of(), Map.of(), mostBytes, 0, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()))
+                        there.replicationState(bucket), List.of(), Map.of(), Map.of(), mostBytes, 0, Optional.empty(),
+                        Optional.empty(), Optional.empty(), Optional.empty()))
                         .orElseThrow(),
                 List.of());
     }

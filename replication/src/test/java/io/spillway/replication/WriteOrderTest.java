@@ -334,7 +334,8 @@ class WriteOrderTest extends TwoSites {
 
         Section section = stream.nextSection(bucket, new Section.Ask(Section.SITE_FOLLOWER, there, List.of(), Map.of(),
                 Map.of(), 100_000, 0, Optional.empty(), Optional.of(Section.Order.DEFER),
-                Optional.of(earlier.slice(there.position(), there.position() + Section.MAX_CHANGES)), Optional.empty())).orElseThrow();
+                Optional.of(earlier.slice(there.position(), there.position() + Section.MAX_CHANGES)), Optional.empty()))
+                .orElseThrow();
 
         assertThat(earlier.lastWrites()).containsExactly(Map.entry(there.position() + 1, earlier.asOf()));
         assertThat(section.showAt()).contains(earlier.asOf() + 1);

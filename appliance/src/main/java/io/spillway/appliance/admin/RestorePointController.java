@@ -69,7 +69,8 @@ class RestorePointController {
         Map<Target, BackupCatalog> catalogs = listTargets(target, points);
         // The directory is read after the targets, so that a new bucket is not mistaken for a deleted one.
         Map<ContainerRef, BackupCatalog.Bucket> buckets = new HashMap<>();
-        history.deletedBuckets().forEach(entry -> buckets.put(entry.ref(), new BackupCatalog.Bucket(entry.name(), true)));
+        history.deletedBuckets()
+                .forEach(entry -> buckets.put(entry.ref(), new BackupCatalog.Bucket(entry.name(), true)));
         directory.accounts().stream().flatMap(account -> directory.containersOf(account).stream())
                 .forEach(entry -> buckets.put(entry.ref(), new BackupCatalog.Bucket(entry.name(), false)));
         Set<ContainerRef> inDirectory = Set.copyOf(buckets.keySet());
@@ -77,7 +78,8 @@ class RestorePointController {
             try {
                 buckets.putAll(points.readDeletedBuckets(open, catalog, buckets.keySet(), scratch));
             } catch (CloudException | RestoreException | IOException e) {
-                points.addProblem("the deleted buckets in target " + NamespaceName.local(open.name()) + " cannot be read: " + e.getMessage());
+                points.addProblem("the deleted buckets in target " + NamespaceName.local(open.name())
+                        + " cannot be read: " + e.getMessage());
             }
         });
         buckets.forEach((ref, found) -> {

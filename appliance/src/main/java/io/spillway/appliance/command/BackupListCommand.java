@@ -130,7 +130,8 @@ final class BackupListCommand extends ClientCommand {
         TextTable table = new TextTable("BUCKET", "KEPT", "OLDEST BACKUP", "NEWEST BACKUP", "HISTORY SINCE");
         for (BucketPoints one : points.buckets()) {
             boolean none = one.backups().isEmpty();
-            table.add(one.bucket() + (one.deleted() ? " (deleted)" : ""), one.backups().size(), none ? "-" : roundUp(one.backups().getFirst().made()),
+            table.add(one.bucket() + (one.deleted() ? " (deleted)" : ""), one.backups().size(),
+                    none ? "-" : roundUp(one.backups().getFirst().made()),
                     none ? "-" : roundUp(one.backups().getLast().made()),
                     one.historySince() == null ? "-" : roundUp(one.historySince()));
         }

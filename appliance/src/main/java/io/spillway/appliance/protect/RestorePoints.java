@@ -47,7 +47,8 @@ public final class RestorePoints {
     public void addBucket(String name, ContainerRef container, boolean deleted, Optional<Instant> historySince) {
         List<RestorePoint> backups = catalogs.entrySet().stream()
                 .flatMap(target -> target.getValue().restorable(container).stream()
-                        .map(backup -> new RestorePoint(backup.made(), target.getKey(), backup.incremental(), backup.bytes())))
+                        .map(backup -> new RestorePoint(backup.made(), target.getKey(), backup.incremental(),
+                                backup.bytes())))
                 .sorted(Comparator.comparing(RestorePoint::made)).toList();
         if (!deleted || !backups.isEmpty() || historySince.isPresent()) {
             buckets.add(new BucketPoints(name, deleted, historySince.orElse(null), backups));
@@ -55,7 +56,9 @@ public final class RestorePoints {
     }
 
     public RestorePointsAnswer toAnswer() {
-        return new RestorePointsAnswer(buckets.stream().sorted(Comparator.comparing(BucketPoints::bucket).thenComparing(BucketPoints::deleted)).toList(),
+        return new RestorePointsAnswer(
+                buckets.stream().sorted(Comparator.comparing(BucketPoints::bucket).thenComparing(BucketPoints::deleted))
+                        .toList(),
                 problems);
     }
 
@@ -75,7 +78,8 @@ public final class RestorePoints {
     }
 
     /** Reads the names of the deleted buckets that only a target's backups still know. */
-    public Map<ContainerRef, BackupCatalog.Bucket> readDeletedBuckets(Target target, BackupCatalog catalog, Set<ContainerRef> known, Path scratch)
+    public Map<ContainerRef, BackupCatalog.Bucket> readDeletedBuckets(Target target, BackupCatalog catalog,
+            Set<ContainerRef> known, Path scratch)
             throws CloudException, RestoreException, IOException {
         Path folder = Files.createTempDirectory(Files.createDirectories(scratch), "names-");
         try {
@@ -91,7 +95,8 @@ public final class RestorePoints {
             NamespaceRestore.verifyBackup(backup);
             try (NamespaceRestore namespace = NamespaceRestore.open(backup)) {
                 return namespace.entries().stream().collect(Collectors.toMap(ContainerEntry::ref,
-                        entry -> new BackupCatalog.Bucket(entry.name(), entry.state() == ContainerEntry.State.DRAINING)));
+                        entry -> new BackupCatalog.Bucket(entry.name(),
+                                entry.state() == ContainerEntry.State.DRAINING)));
             }
         }
 

@@ -118,7 +118,7 @@ public final class RecoveryPointLog {
     private void prune(YearMonth now) throws ObjectStoreException {
         if (!prunedIn.equals(Optional.of(now))) {
             for (String id : MONTHS.in(stateStore).ids()) {
-                // Only the month that has just expired goes, so that a clock that is far ahead deletes nothing.
+                // Only the month that has just expired is deleted, so that a clock far in the future deletes nothing else.
                 if (id.endsWith("/" + now.minusMonths(MONTHS_KEPT + 1))
                         || id.endsWith("/" + now.minusMonths(MONTHS_KEPT + 2))) {
                     MONTHS.in(stateStore).delete(id);

@@ -46,7 +46,7 @@ public final class RecoveryTestJobs extends JobRunner<RecoveryTestJob> {
             .of((_, row) -> Cbor.decodeBase64(row, BucketResult.class), Cbor::encodeBase64);
     private static final RowCodec<Schedule> SCHEDULES = RowLayout.RECOVERY_TEST_SCHEDULE
             .of((_, row) -> Cbor.decodeBase64(row, Schedule.class), Cbor::encodeBase64);
-    /** Of each target, this many passed tests are kept for the report, which is a year of them, and as many others. */
+    /** The report keeps this many passed tests for each target, which cover a year, and as many other tests. */
     private static final int TESTS_KEPT = 60;
     /** A failed test is repeated after this time, and a test that has not ended by then is overdue. */
     private static final Duration DAY = Duration.ofDays(1);

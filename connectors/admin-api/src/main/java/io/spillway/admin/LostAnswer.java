@@ -13,10 +13,11 @@ public record LostAnswer(List<Lost> objects, @Nullable String next, @Nullable As
     /** Assesses this page. */
     public LostAnswer(List<Lost> objects, @Nullable String next) {
         this(objects, next, AssessmentAnswer.of(CommandClaims.NOTHING_LOST.assess(Instant.now())
-                .require(CommandClaims.NO_KNOWN_LOSS, objects.isEmpty(), objects.stream().allMatch(lost -> Boolean.TRUE.equals(lost.history()))
- ? "the listed versions are only in a history, and no rollback can reach them. They are listed until that"
- + " history ends. To end all of it within seconds: spillway bucket history purge BUCKET --before 0s"
- : "the listed objects may be unreadable")));
+                .require(CommandClaims.NO_KNOWN_LOSS, objects.isEmpty(),
+                        objects.stream().allMatch(lost -> Boolean.TRUE.equals(lost.history()))
+                                ? "the listed versions are only in a history, and no rollback can reach them. They are listed until that"
+                                        + " history ends. To end all of it within seconds: spillway bucket history purge BUCKET --before 0s"
+                                : "the listed objects may be unreadable")));
     }
 
     /**

@@ -17,7 +17,8 @@ public record RestorePointsAnswer(List<BucketPoints> buckets, List<String> probl
      */
     @Serdeable
     @JsonInclude(JsonInclude.Include.ALWAYS)
-    public record BucketPoints(String bucket, boolean deleted, @Nullable Instant historySince, List<RestorePoint> backups) {}
+    public record BucketPoints(String bucket, boolean deleted, @Nullable Instant historySince,
+            List<RestorePoint> backups) {}
 
     /** A backup that was {@code made} at a time. A restore of it downloads {@code bytes} of metadata. */
     @Serdeable

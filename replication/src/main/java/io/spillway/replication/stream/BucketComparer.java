@@ -34,7 +34,8 @@ final class BucketComparer {
     private final SectionSource sections;
     private final ChangeSender sender;
 
-    BucketComparer(SiteDirectory directory, Link link, SharedTargets shared, PeerProgress peer, SectionSource sections, ChangeSender sender) {
+    BucketComparer(SiteDirectory directory, Link link, SharedTargets shared, PeerProgress peer, SectionSource sections,
+            ChangeSender sender) {
         this.directory = directory;
         this.link = link;
         this.shared = shared;

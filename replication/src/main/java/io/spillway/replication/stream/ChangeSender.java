@@ -300,5 +300,4 @@ public final class ChangeSender {
         }
     }
 
-
 }

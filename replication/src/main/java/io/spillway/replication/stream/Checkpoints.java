@@ -29,7 +29,8 @@ final class Checkpoints {
      * @param horizon the primary's position when they began, or at their last checkpoint
      * @param extended whether they wait for a write after the horizon
      */
-    private record Deferral(long received, boolean certain, long horizon, boolean extended, Optional<Checkpoint> checkpoint) {}
+    private record Deferral(long received, boolean certain, long horizon, boolean extended,
+            Optional<Checkpoint> checkpoint) {}
 
     Checkpoints(SiteDirectory directory) {
         this.directory = directory;
@@ -52,7 +53,8 @@ final class Checkpoints {
     }
 
     /** Records the secondary's position before and after it has answered a section. */
-    void recordAccepted(ContainerRef container, Section section, Standing before, Standing after) throws ObjectStoreException {
+    void recordAccepted(ContainerRef container, Section section, Standing before, Standing after)
+            throws ObjectStoreException {
         Deferral known = deferrals.get(container);
         Optional<Checkpoint> captured = Checkpoint.capturedBy(section)
                 .filter(_ -> isDue(container, before) && after.received() == section.to());
@@ -64,14 +66,16 @@ final class Checkpoints {
             deferrals.put(container, new Deferral(after.received(), true,
                     directory.stream().replicationState(container).position(), false, Optional.empty()));
         } else {
-            deferrals.put(container, new Deferral(after.received(), known.certain || after.received() > known.received, known.horizon,
-                    known.extended || section.showAt().orElse(0L) > known.horizon, known.checkpoint));
+            deferrals.put(container,
+                    new Deferral(after.received(), known.certain || after.received() > known.received, known.horizon,
+                            known.extended || section.showAt().orElse(0L) > known.horizon, known.checkpoint));
         }
     }
 
     /** Records a failed send. The secondary may have its section, and would then ignore a capture in its place. */
     void recordFailure(ContainerRef container) {
-        deferrals.computeIfPresent(container, (_, known) -> new Deferral(known.received, false, known.horizon, known.extended, known.checkpoint));
+        deferrals.computeIfPresent(container,
+                (_, known) -> new Deferral(known.received, false, known.horizon, known.extended, known.checkpoint));
     }
 
     void forget(Predicate<ContainerRef> containers) {

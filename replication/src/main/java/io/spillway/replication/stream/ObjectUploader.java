@@ -98,8 +98,9 @@ public final class ObjectUploader implements AutoCloseable {
         }
 
         void fail(Throwable cause) {
-            result.complete(Optional.of(cause instanceof ObjectStoreException.Shredded ? Section.SHREDDED_REASON :
-                    (cause instanceof ObjectStoreException ? UNREADABLE_REASON : "it could not be sent: ")
+            result.complete(Optional.of(cause instanceof ObjectStoreException.Shredded
+                    ? Section.SHREDDED_REASON
+                    : (cause instanceof ObjectStoreException ? UNREADABLE_REASON : "it could not be sent: ")
                             + Objects.requireNonNullElse(cause.getMessage(), cause)));
         }
 

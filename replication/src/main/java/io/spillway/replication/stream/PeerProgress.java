@@ -74,11 +74,13 @@ final class PeerProgress {
         boolean unknown = !progress.containsKey(container);
         Progress now = get(container);
         boolean points = pointsToTargets();
-        if (shared.commonFingerprints().isPresent() && directory.stream().mayReferenceTargets(container, ChangeSender.FOLLOWER) != points
+        if (shared.commonFingerprints().isPresent()
+                && directory.stream().mayReferenceTargets(container, ChangeSender.FOLLOWER) != points
                 || unknown && (points || isUnacknowledged(container, now.there()))) {
             // The peer may have divergent writes, so acknowledge only the common position.
             acknowledge(container, now.there(),
-                    Section.lastCommonPosition(now.there().epochs(), directory.stream().replicationState(container).epochs()));
+                    Section.lastCommonPosition(now.there().epochs(),
+                            directory.stream().replicationState(container).epochs()));
         }
         return now;
     }
@@ -139,8 +141,9 @@ final class PeerProgress {
             if (both.isEmpty()) {
                 directory.changeLog().acknowledge(ChangeSender.FOLLOWER, container, position);
             } else {
-                directory.stream().acknowledge(container, ChangeSender.FOLLOWER, position, !both.get().isEmpty(), there.whole()
-                        && there.late() == 0 && common >= there.position() && knowsPointers(container, there));
+                directory.stream().acknowledge(container, ChangeSender.FOLLOWER, position, !both.get().isEmpty(),
+                        there.whole()
+                                && there.late() == 0 && common >= there.position() && knowsPointers(container, there));
             }
         } catch (ObjectStoreException e) {
             // The next send then asks the peer for its position, and repeats the acknowledgement.

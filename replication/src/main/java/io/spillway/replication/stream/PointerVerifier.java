@@ -59,7 +59,10 @@ public final class PointerVerifier {
         long end = System.nanoTime() + TIMEOUT.toNanos();
         Map<RemoteObject, String> problems = new HashMap<>();
         running.forEach((object, verification) -> await(verification, end).ifPresentOrElse(
-                problem -> problems.put(object, problem.equals(Section.SHREDDED_REASON) ? problem : "the other site cannot read it: " + problem),
+                problem -> problems.put(object,
+                        problem.equals(Section.SHREDDED_REASON)
+                                ? problem
+                                : "the other site cannot read it: " + problem),
                 () -> verified.put(object, true)));
         return problems;
     }

@@ -134,7 +134,8 @@ public final class Replicator implements AutoCloseable {
         this.peer = new PeerProgress(directory, link, targets);
         this.sections = new SectionSource(directory, this::isOrdered, targets, peer, uploader,
                 new BlockedBuckets(directory, siteContext.clock(), timeouts.late()));
-        this.sender = new ChangeSender(directory, uploader, link, timeouts, siteContext.clock(), peer, sections, targets, limit);
+        this.sender = new ChangeSender(directory, uploader, link, timeouts, siteContext.clock(), peer, sections,
+                targets, limit);
         this.comparer = new BucketComparer(directory, link, targets, peer, sections, sender);
         this.backfill = new Backfill(siteContext, receiver, link, timeouts.late());
         this.peerTimeout = timeouts.silence();

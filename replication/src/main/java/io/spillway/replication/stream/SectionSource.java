@@ -59,7 +59,8 @@ final class SectionSource {
     }
 
     /** @throws IOException if the bucket is ordered, and its next object cannot be sent */
-    Optional<Section> next(ContainerRef container, Progress now, List<LateSlot> wanted, Map<VersionId, String> unsendable)
+    Optional<Section> next(ContainerRef container, Progress now, List<LateSlot> wanted,
+            Map<VersionId, String> unsendable)
             throws IOException, ObjectStoreException {
         Ask ask = ask(container, now, wanted, unsendable);
         Optional<Section> next = directory.stream().nextSection(container, ask);

@@ -35,7 +35,7 @@ final class FolderGuards {
     private final RootPolicy policy;
     private final Set<Guard> satisfied = ConcurrentHashMap.newKeySet();
 
-    /** What happens if the export's own folder admits too many users. */
+    /** Determines how an export handles a destination folder that too many users can access. */
     enum RootPolicy {
         /** The folder was empty, so narrowing its mode locks nobody out of other files. */
         NARROW,

@@ -15,7 +15,7 @@ import io.spillway.cluster.api.name.ObjectKey;
  */
 public record PastVersions(Reach reach, List<ObjectVersion> versions, List<ObjectKey> gone,
         List<ObjectKey> maybeDeleted, Optional<String> next) {
-    /** What tells a bucket's past. */
+    /** Names the source from which a bucket's earlier state is read. */
     public enum Source {
         HISTORY,
         /** The bucket has no history, but it has lost no version since the earliest moment. */

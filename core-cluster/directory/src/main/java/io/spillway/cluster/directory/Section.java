@@ -271,7 +271,7 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
         }
     }
 
-    /** What an ordered section does about a slot that changes again after the section's end. */
+    /** Determines how an ordered section handles a slot that changes again after the section's end. */
     public enum Order {
         /** The section has {@link Section#showAt}. */
         DEFER,

@@ -43,7 +43,7 @@ final class BackupUploader {
     /** The thread that renews a base, by target and folder. Nothing is pruned there, which might remove that base. */
     private final Map<List<String>, Thread> renewals = new ConcurrentHashMap<>();
 
-    /** What a backup may build on. */
+    /** Determines which earlier backup a new one may use as its base. */
     enum Start {
         /** An increment will do, unless the chain has outgrown its base. */
         CONTINUE,

@@ -74,7 +74,8 @@ public record BackupCatalog(ClusterBackups backups) {
      *
      * @param listed when the known buckets were listed; any other bucket with an older backup was deleted by then
      */
-    public Map<ContainerRef, Bucket> readOtherNames(Set<ContainerRef> known, Instant listed, Target target, Path scratch,
+    public Map<ContainerRef, Bucket> readOtherNames(Set<ContainerRef> known, Instant listed, Target target,
+            Path scratch,
             NameReader names, Consumer<String> problems) throws RestoreException, CloudException, IOException {
         BackupReader reader = openReader(target, scratch, names, problems);
         Map<ContainerRef, Bucket> found = new HashMap<>();

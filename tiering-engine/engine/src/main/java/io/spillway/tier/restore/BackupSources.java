@@ -44,7 +44,7 @@ final class BackupSources {
     private final BackupReader.Merger merger;
     private final Map<String, OpenTarget> open = new LinkedHashMap<>();
     private final Map<String, String> unreadableTargets = new TreeMap<>();
-    /** By cluster, the only containers whose backups are listed. */
+    /** Limits the listing of each cluster's backups to these containers. */
     private final Map<ClusterId, Set<ContainerRef>> scopes = new HashMap<>();
     /** Whether the containers of a cluster without a scope are listed. */
     private boolean listsContainers = true;

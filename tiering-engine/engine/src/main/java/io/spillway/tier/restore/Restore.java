@@ -69,7 +69,7 @@ public final class Restore {
         TRUSTED, REFUSED
     }
 
-    /** Is notified before each container's backup is fetched, on any thread. */
+    /** The restore calls this listener, on any thread, before it fetches each container's backup. */
     @FunctionalInterface
     public interface Progress {
         /** Reports the next container's number, from 1, and the total. */

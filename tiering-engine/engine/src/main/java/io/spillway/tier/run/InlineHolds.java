@@ -71,7 +71,7 @@ public record InlineHolds(PolicyVersions policies, Targets targets, FormatLevels
         return since.equals(object.created()) ? Instant.EPOCH : since;
     }
 
-    /** Whether no request can change the result of a condition for a version. */
+    /** Returns whether a condition's result for a version is fixed, so that no request can change it. */
     private static boolean isFixed(Predicate.Leaf condition) {
         return switch (condition) {
             case Predicate.SizeIs _,Predicate.CreatedIs _,Predicate.MtimeIs _,Predicate.KeyStartsWith _ -> true;

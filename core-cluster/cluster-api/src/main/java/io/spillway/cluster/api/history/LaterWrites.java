@@ -13,7 +13,7 @@ import io.spillway.cluster.api.transition.Intent.Generation;
  * stay until an operator takes or discards them.
  */
 public interface LaterWrites {
-    /** What has happened to a key after the recovery point. */
+    /** Describes how a key has changed after the recovery point. */
     enum Kind {
         /** It was written or edited. */
         WRITTEN,

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** How much data a verification reads. The names travel between sites. */
+/** Determines how much data a verification reads. The names are part of the site protocol. */
 public enum Depth {
     /** It compares listings and metadata, and reads no data. */
     LISTING,

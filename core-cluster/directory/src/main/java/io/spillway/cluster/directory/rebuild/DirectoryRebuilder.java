@@ -60,7 +60,7 @@ import io.spillway.cluster.directory.sqlite.VolumeFailedException;
  * start creates the log; every file is marked as having applied none of it.
  */
 public final class DirectoryRebuilder implements DirectoryRebuild {
-    /** A file that is not yet scanned may name later terms than any backup's key, but not by so many elections. */
+    /** An unscanned file may name later Raft terms than any backup's key, but by fewer than this margin. */
     private static final long UNSEEN_TERMS = 1_000_000;
 
     private final Settings settings;

@@ -36,7 +36,7 @@ final class RebuildTally {
 
     private record TargetName(String name, String fingerprint) {}
 
-    /** What the preparation of one file has found. A container that is deleted again is empty. */
+    /** Holds the result of preparing one container's file. A container that is deleted again is empty. */
     record Arrival(Optional<RebuildResult.Container> container, long abortedUploads) {
         static Arrival of(BackupSummary file, Fate fate, RestoreResult refitted, StagedContainers.Backup backup) {
             Usage usage = refitted.usage();
@@ -47,7 +47,7 @@ final class RebuildTally {
         }
     }
 
-    /** What the survey of one file has found. */
+    /** Holds the result of scanning one container's file. */
     record Scan(long newestTerm, Set<VolumeId> volumes, List<RebuildResult.Target> targets, long lost, long lostBytes) {
         static Scan of(Path file, ContainerName name, AvailableVolumes available, LostObjectListener listener)
                 throws IOException {

@@ -77,7 +77,7 @@ public final class UnfinishedRestore {
                 ref -> !Files.exists(note(ref, "damaged")));
     }
 
-    /** Whether this is the directory that the restore has made. */
+    /** Returns whether the restore has created this directory. */
     public static boolean isAt(Replica replica) {
         return !replica.files().unfinished().all().isEmpty() || Files.exists(replica.directory().resolve(NOTES_FOLDER));
     }

@@ -91,7 +91,8 @@ public final class SectionBuilder {
             Optional<Section> next = new SectionBuilder(file,
                     new Ask(request.follower(), request.there(), request.again(), request.unsendable(),
                             request.readable(), maxBytes,
-                            request.data(), request.mayOmit(), request.order(), request.rewrites(), request.checkpoint()))
+                            request.data(), request.mayOmit(), request.order(), request.rewrites(),
+                            request.checkpoint()))
                     .buildNext();
             // A limit of 1 leaves one item, and 0 only the settings.
             int least = next.filter(section -> section.settings().isPresent() && !section.items().isEmpty()).isPresent()
@@ -145,7 +146,8 @@ public final class SectionBuilder {
     /** @param end the position at which the section ends if all these changes fit */
     private Optional<Section> buildFrom(List<Change> changes, long end) {
         long from = request.there().received();
-        var order = new SectionOrder(file, request.order().isPresent() ? changes : List.of(), request.rewrites(), request.checkpoint());
+        var order = new SectionOrder(file, request.order().isPresent() ? changes : List.of(), request.rewrites(),
+                request.checkpoint());
         boolean marksLate = request.order().equals(Optional.of(Section.Order.MARK_LATE));
         boolean captures = request.order().equals(Optional.of(Section.Order.CAPTURE));
         if (captures) {
@@ -157,7 +159,9 @@ public final class SectionBuilder {
         int taken = 0;
         for (Change change : changes) {
             // A peer that cannot defer sections gets as many changes as fit, so that fewer slots are late there.
-            boolean full = marksLate && order.showAt(change.position() - 1).isPresent() ? bytes >= request.most() : isFull();
+            boolean full = marksLate && order.showAt(change.position() - 1).isPresent()
+                    ? bytes >= request.most()
+                    : isFull();
             // The secondary stores a deferred section only if it has a change.
             if (full && !(captures && taken == 0)) {
                 break;
@@ -202,7 +206,8 @@ public final class SectionBuilder {
         return to == from && items.isEmpty() && stretch.isEmpty() && !isFull()
                 ? Optional.empty()
                 : Optional.of(assembleSection(to,
-                        settings ? Optional.of(SlotExporter.loadBucketSettings(file, header)) : Optional.empty(), stretch));
+                        settings ? Optional.of(SlotExporter.loadBucketSettings(file, header)) : Optional.empty(),
+                        stretch));
     }
 
     /** Adds the present state of slots ahead of their changes, until the section has the given size. */
@@ -305,7 +310,8 @@ public final class SectionBuilder {
                     : row.map(slots::toItem).orElseGet(() -> new Item.Gone(key, slot));
             items.add(item);
             bytes += SlotExporter.sizeOf(item);
-            if (item instanceof Item.Late late && request.order().isPresent() && !lateHere && !request.retries(item) && !late.reason().equals(Section.SHREDDED_REASON)) {
+            if (item instanceof Item.Late late && request.order().isPresent() && !lateHere && !request.retries(item)
+                    && !late.reason().equals(Section.SHREDDED_REASON)) {
                 blocker = blocker.or(() -> Optional.of(item));
             }
             addRenames(key);
@@ -344,6 +350,5 @@ public final class SectionBuilder {
         return bytes >= request.most() || transferCount >= PARALLEL_TRANSFERS
                 && transferBytes >= Math.max(request.most(), request.data());
     }
-
 
 }

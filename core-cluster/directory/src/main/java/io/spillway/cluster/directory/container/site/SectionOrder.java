@@ -40,9 +40,11 @@ public final class SectionOrder {
 
     private static final String SELECT_BUSY_SLOTS = """
             SELECT %s FROM change WHERE position>? AND length(key)>0 AND %s>0
-            GROUP BY 1, 2 HAVING count(*)>1 ORDER BY count(*) DESC, max(position) DESC LIMIT ?""".formatted(SLOT, CLIENT_POSITION);
+            GROUP BY 1, 2 HAVING count(*)>1 ORDER BY count(*) DESC, max(position) DESC LIMIT ?""".formatted(SLOT,
+            CLIENT_POSITION);
     private static final String SELECT_RECENT_SMALL_SLOTS = """
-            SELECT %s FROM change WHERE position>? AND kind='PUT' AND size<=? ORDER BY position DESC LIMIT ?""".formatted(SLOT);
+            SELECT %s FROM change WHERE position>? AND kind='PUT' AND size<=? ORDER BY position DESC LIMIT ?"""
+            .formatted(SLOT);
     /** A checkpoint captures at most this many slots of each sort, which about fill one section. */
     private static final int MAX_CAPTURED_SLOTS = 200;
     /** Lock files are no larger than this. */
@@ -56,7 +58,8 @@ public final class SectionOrder {
     private long showAt;
 
     /** @param changes the changes that the section may cover; empty if the bucket is unordered */
-    SectionOrder(Database file, List<Change> changes, Optional<Rewrites> known, Optional<Section.Checkpoint> checkpoint) {
+    SectionOrder(Database file, List<Change> changes, Optional<Rewrites> known,
+            Optional<Section.Checkpoint> checkpoint) {
         captured = checkpoint.stream().flatMap(each -> each.slots().stream())
                 .map(slot -> new SlotKey(slot.key(), slot.slot())).collect(Collectors.toSet());
         checkpointPosition = checkpoint.map(Section.Checkpoint::position).orElse(Long.MAX_VALUE);
@@ -86,12 +89,14 @@ public final class SectionOrder {
 
     /** Returns the slots that clients have rewritten most often since a position, such as status files. */
     static List<SlotKey> findBusySlots(Database file, long after) {
-        return file.queryAll(SELECT_BUSY_SLOTS, row -> toSlot(row.bytes(1), row.bytes(2)).orElseThrow(), after, MAX_CAPTURED_SLOTS);
+        return file.queryAll(SELECT_BUSY_SLOTS, row -> toSlot(row.bytes(1), row.bytes(2)).orElseThrow(), after,
+                MAX_CAPTURED_SLOTS);
     }
 
     /** Returns the slots of the newest small objects, which include the lock files that are about to be deleted. */
     static List<SlotKey> findRecentSmallSlots(Database file, long after) {
-        return file.queryAll(SELECT_RECENT_SMALL_SLOTS, row -> toSlot(row.bytes(1), row.bytes(2)).orElseThrow(), after, LOCK_FILE_BYTES, MAX_CAPTURED_SLOTS);
+        return file.queryAll(SELECT_RECENT_SMALL_SLOTS, row -> toSlot(row.bytes(1), row.bytes(2)).orElseThrow(), after,
+                LOCK_FILE_BYTES, MAX_CAPTURED_SLOTS);
     }
 
     /** Returns the position of each slot's last write. The empty key of the map stands for the bucket's settings. */
@@ -123,7 +128,8 @@ public final class SectionOrder {
             return false;
         }
         // The secondary already has the state that a captured slot had at the checkpoint.
-        boolean isCaptured = last > checkpointPosition && change.slot().map(SlotKey::of).filter(captured::contains).isPresent();
+        boolean isCaptured = last > checkpointPosition
+                && change.slot().map(SlotKey::of).filter(captured::contains).isPresent();
         waitFor(isCaptured ? checkpointPosition : last);
         change.slot().ifPresent(slot -> postponed.put(SlotKey.of(slot), last));
         return true;
