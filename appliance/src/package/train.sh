@@ -15,6 +15,11 @@ trap '[[ -z $(jobs -rp) ]] || kill -9 -- "-$!" 2>/dev/null || true; rm -rf "$wor
 # The user's settings, such as addresses, belong to the real appliance.
 unset "${!SPILLWAY_@}"
 
+# The tests' nodes use only the classes of the caches. Most of a training's time goes into its method profiles.
+if [[ ${TRAIN_CLASSES_ONLY-} == true ]]; then
+    export JAVA_TOOL_OPTIONS="${JAVA_TOOL_OPTIONS-} -XX:TieredStopAtLevel=1 -Dspillway.training.files=100"
+fi
+
 # No machine code in the cache: it would crash a processor with fewer features.
 "$java" -XX:+UseSerialGC -Xmx512m "-XX:AOTCacheOutput=$work/startup.aot" -Xlog:disable -Xlog:all=error:stderr \
     -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching "-Dspillway.training.seconds=${4:-0}" \

@@ -11,7 +11,7 @@ import java.util.Random;
 /** A folder like a real share: mostly small files, of which some compress, and a few links. */
 final class TrainingShare {
     /** The JVM profiles a method only after some hundred calls. */
-    private static final int FILE_COUNT = 2000;
+    private static final int FILE_COUNT = Integer.getInteger("spillway.training.files", 2000);
     private static final int FILES_PER_FOLDER = 20;
     private static final int[] OBJECT_SIZES = {300, 1_000, 2_000, 6_000, 20_000};
     private static final int LARGE_FILE_BYTES = 1 << 20;
