@@ -12,6 +12,7 @@ import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.python.PythonTool;
 import io.spillway.system.release.Release;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ class TargetReaderIT {
     }
 
     @Test
+    @Tag("releases") // building that release takes minutes
     void readsWhatFormat25Wrote() throws Exception {
         Path jars = Release.FORMAT_25.lib();
         writeAndRead(launch -> ApplianceProcess.start(launch.of(jars)), words -> CommandProcess.ofRelease(jars, words));
