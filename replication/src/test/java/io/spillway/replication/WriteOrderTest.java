@@ -32,6 +32,7 @@ import io.spillway.cluster.directory.Rewrites;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -86,6 +87,7 @@ class WriteOrderTest extends TwoSites {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
+    @Tag("slow")
     void aBacklogOfOverwritesDeletesAndRenamesShowsOnlyStatesThatExisted(int seed) throws Exception {
         replicate();
         b.cutOff();
@@ -264,6 +266,7 @@ class WriteOrderTest extends TwoSites {
 
     @ParameterizedTest
     @ValueSource(strings = {"repair", "overwrite", "delete", "unordered"})
+    @Tag("slow")
     void anUnreadableObjectBlocksOnlyItsBucketUntilItsRemedy(String remedy) throws Exception {
         replicate();
         b.cutOff();

@@ -64,6 +64,7 @@ import io.spillway.tiering.TierException;
 import io.spillway.tiering.targets.TargetRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -220,6 +221,7 @@ class TierRoutesTest {
     }
 
     @Test
+    @Tag("slow")
     void oneLargeObjectShowsItsProgressAndItsLimitBothWays() throws Exception {
         addCold();
         tier.createBucket("raw-1");

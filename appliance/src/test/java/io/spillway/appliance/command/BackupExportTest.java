@@ -16,6 +16,7 @@ import io.spillway.admin.AdminClient;
 import io.spillway.admin.RestorePointsAnswer;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.name.ContainerName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -60,6 +61,7 @@ class BackupExportTest extends DisasterScenario {
     }
 
     @Test
+    @Tag("slow")
     void filesComeOutOfATargetAsOfAnyTime() throws Exception {
         ahead = Duration.ofHours(-1);
         TierOnDisk production = start("a");

@@ -25,6 +25,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** The shape of the command line, and the spellings of earlier releases. */
 class CommandGrammarTest {
+    /** By their words. Building one takes long, and the releases share most of them. */
+    private static final Map<List<String>, CommandLine> COMMANDS = new HashMap<>();
+
     private final PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
 
     @ParameterizedTest
@@ -34,11 +37,10 @@ class CommandGrammarTest {
         List<String> released = Files
                 .readAllLines(Path.of("../localstack-tests/releases/format-" + format + "/interface.txt")).stream()
                 .filter(line -> line.matches("(command|flag) spillway (?!demo).*")).toList();
-        Map<List<String>, CommandLine> commands = new HashMap<>();
 
         assertThat(released).hasSizeGreaterThan(100).allSatisfy(line -> {
             List<String> words = OldSpellings.toCurrent(Stream.of(line.split(" ")).skip(2).toList());
-            CommandLine command = commands
+            CommandLine command = COMMANDS
                     .computeIfAbsent(words.stream().filter(word -> !word.startsWith("--")).toList(), this::find);
             if (line.startsWith("flag")) {
                 assertThat(command.getCommandSpec().findOption(words.getLast())).as(line).isNotNull();

@@ -27,6 +27,7 @@ import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The procedures of docs/operations/recovery.md, with erasure-coded objects: each needs the volumes of two nodes. */
+@Order(2)
 class LostClusterIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int OBJECTS = 10;

@@ -9,6 +9,7 @@ import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.cluster.Nodes;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.function.CommandLine;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.services.s3.model.S3Exception;
@@ -17,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Takes every kind of setting through key rotation, failover, both restores and the loss of a leader. */
+@Order(2)
 class EveryStateIT extends SiteScenario {
     private static final String FILM = "frame ".repeat(5000);
 

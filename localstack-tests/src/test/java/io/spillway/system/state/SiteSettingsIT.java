@@ -14,6 +14,7 @@ import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.command.SuppliedKey;
 import io.spillway.system.function.CommandLine;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -24,6 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Settings at two sites, as an operator meets them. */
+@Order(2)
 class SiteSettingsIT extends SiteScenario {
     @Test
     void aSwitchoverExpiresNothingThatAnOperatorHasSaved() throws Exception {

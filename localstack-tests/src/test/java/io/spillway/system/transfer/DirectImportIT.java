@@ -15,6 +15,7 @@ import io.spillway.system.command.CommandProcess;
 import io.spillway.system.command.SuppliedKey;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -29,6 +30,7 @@ import static io.spillway.system.transfer.Operator.sh;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Imports that write files straight into packs. The release grace keeps every other move from changing a class. */
+@Order(2)
 class DirectImportIT {
     private static final int DUE = 1200;
     private static final String RULE = "{ name: old, when: object.age > days(730), then: { tier: %s } }";
