@@ -15,21 +15,24 @@ import org.junit.jupiter.api.Assumptions;
 
 /**
  * The browser of the tests: the one that is installed, else Debian's package with all that this machine lacks for it, unpacked
- * beside the other tools of our tests.
+ * beside the other tools of our tests. Chromium's headless shell is preferred, because it needs less than half the CPU time.
  *
  * @param program to start
  * @param environment that it needs
  */
 public record Chromium(Path program, Map<String, String> environment) {
     private static final Path TOOLS = Path.of(System.getProperty("user.home"), ".cache", "spillway", "chromium");
+    /** Debian's script in {@code /usr/bin} would not pass a signal on to it. */
+    private static final String HEADLESS_SHELL = "usr/lib/chromium/chromium-headless-shell";
     /** Downloads without being root, and installs nothing. */
     private static final String FETCH = """
             set -e
             command -v apt-get >/dev/null || { echo "there is no apt-get; install it as /usr/bin/chromium"; exit 1; }
             mkdir -p "$1/archives/partial" && cd "$1"
             options="-o Debug::NoLocking=1 -o Dir::Cache::archives=$1/archives -o APT::Sandbox::User="
-            apt-get $options -qq -y --no-install-recommends --download-only install chromium fonts-dejavu-core fonts-inter \\
-                || { apt-get -qq update && apt-get $options -qq -y --no-install-recommends --download-only install chromium fonts-dejavu-core fonts-inter; }
+            packages="chromium-headless-shell fonts-dejavu-core fonts-inter"
+            apt-get $options -qq -y --no-install-recommends --download-only install $packages \\
+                || { apt-get -qq update && apt-get $options -qq -y --no-install-recommends --download-only install $packages; }
             rm -rf new && mkdir new
             for package in archives/*.deb; do dpkg-deb -x "$package" new; done
             rm -rf archives root && mv new root
@@ -37,13 +40,14 @@ public record Chromium(Path program, Map<String, String> environment) {
 
     /** Skips the test if there is no browser and none can be installed, as {@link NotInstalled} says. */
     public static synchronized Chromium find() throws IOException, InterruptedException {
-        Optional<Path> installed = Stream.of("/usr/bin/chromium", "/usr/bin/chromium-browser").map(Path::of)
+        Optional<Path> installed = Stream.of("/" + HEADLESS_SHELL, "/usr/bin/chromium", "/usr/bin/chromium-browser")
+                .map(Path::of)
                 .filter(Files::isExecutable).findFirst();
         if (installed.isPresent()) {
             return new Chromium(installed.get(), System.getenv());
         }
         Path root = TOOLS.resolve("root");
-        Path program = root.resolve("usr/lib/chromium/chromium");
+        Path program = root.resolve(HEADLESS_SHELL);
         if (!Files.isExecutable(program)) {
             Files.createDirectories(TOOLS);
             Process fetch = new ProcessBuilder("sh", "-c", FETCH, "sh", TOOLS.toString()).redirectErrorStream(true)
