@@ -17,6 +17,7 @@ public final class PendingReads {
     private static final String ROUTE = "/store-reads";
     /** A node stores its largest backlog in seconds, but may have to wait for elections. */
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration PATIENCE = Duration.ofSeconds(15);
     private static final Logger LOG = LoggerFactory.getLogger(PendingReads.class);
 
     private final ClusterMembership membership;
@@ -41,7 +42,12 @@ public final class PendingReads {
         NodeRoutes routes = membership.routes();
         List<NodeId> silent = new ArrayList<>(routes.otherNodes());
         silent.removeAll(routes.callPeers(silent, node -> {
-            byte[] _ = routes.callWhileReachable(node, ROUTE, new byte[0], TIMEOUT);
+            try {
+                byte[] _ = routes.callWhileReachable(node, ROUTE, new byte[0], TIMEOUT);
+            } catch (IOException _) {
+                // An overloaded node misses its heartbeats, but still has its reads. A dead one refuses this at once.
+                byte[] _ = routes.call(node, ROUTE, new byte[0], PATIENCE);
+            }
             return node;
         }));
         if (!silent.isEmpty()) {
