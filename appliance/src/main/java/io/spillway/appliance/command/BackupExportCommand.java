@@ -284,9 +284,10 @@ final class BackupExportCommand extends ConsoleCommand implements Callable<Integ
                 .require(CopyClaims.BACKUP_USABLE, problems.isEmpty(), "see the warnings above");
         TransferAnswer export = TransferAnswers.of(result.job());
         List<FindingAnswer> findings = result.findings().stream().map(TransferAnswers::of).toList();
-        answer.print(AdminClient.write(new BackupExportAnswer(moment.exact().orElse(moment.completeUntil()),
-                moment.exact().isPresent(), moment.backup().asOf(), moment.backup().target(), export, findings,
-                problems, AssessmentAnswer.of(assessment))),
+        var exported = new BackupExportAnswer(moment.exact().orElse(moment.completeUntil()), moment.exact().isPresent(),
+                moment.backup().asOf(), moment.backup().target(), export, findings, problems,
+                AssessmentAnswer.of(assessment));
+        answer.print(answer.json() ? AdminClient.write(exported) : "",
                 () -> TransferText.result(export) + TransferText.findings(export, findings)
                         + Stream.concat(export.plan().warnings().stream(), problems.stream())
                                 .map(warning -> "Warning: " + warning + "\n").collect(Collectors.joining()));

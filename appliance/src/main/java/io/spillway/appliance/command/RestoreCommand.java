@@ -213,7 +213,8 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                                     : AuditClaims.SERVING);
             RestoreAnswer result = toAnswer(restored, assessment, from.branchNotes(),
                     Duration.ofNanos(System.nanoTime() - begun).minus(restored.packs().readingTime()).toSeconds() + 1);
-            answer.print(AdminClient.write(result), () -> formatSummary(result, node.data(), moved));
+            // Starting the JSON mapper takes a tenth of a second, by which the first read would be later.
+            answer.print(answer.json() ? AdminClient.write(result) : "", () -> formatSummary(result, node.data(), moved));
             return answer.conclude(assessment);
         }
     }

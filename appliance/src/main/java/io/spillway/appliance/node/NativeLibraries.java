@@ -5,6 +5,11 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.tier.pack.CompressedFile;
 
 /**
  * Where SQLite, zstd, Netty and Ratis unpack their native libraries, each when it is first used. By default they leave
@@ -34,5 +39,23 @@ public final class NativeLibraries {
                 System.setProperty(property, folder.toString());
             }
         }
+    }
+
+    /**
+     * Loads Zstandard and SQLite beside the caller, since each takes a tenth of a second or more. A failure is left to
+     * the first use. Closing the result waits for both, so that nothing is unpacked into the folder afterwards.
+     */
+    public static ExecutorService preload() {
+        ExecutorService threads = Executors
+                .newThreadPerTaskExecutor(Thread.ofPlatform().daemon().name("preload-", 0).factory());
+        var _ = threads.submit(() -> {
+            CompressedFile.loadLibrary();
+            return true;
+        });
+        var _ = threads.submit(() -> {
+            Database.loadLibrary();
+            return true;
+        });
+        return threads;
     }
 }

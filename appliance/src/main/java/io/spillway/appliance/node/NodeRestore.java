@@ -180,7 +180,8 @@ public final class NodeRestore {
                             .orElseGet(() -> RecoveryKey.derivedFrom(master)).stream(), kept.formerKeys().stream())
                     .toList();
             RestoreResult restored;
-            try (var targets = new RestoreTargets(from, keys, master, recovery, plain, kept.plain())) {
+            try (var _ = NativeLibraries.preload();
+                    var targets = new RestoreTargets(from, keys, master, recovery, plain, kept.plain())) {
                 restored = restore(data, identity, from, targets, chunks, secrets, purpose,
                         Rehearsals.computeReceipt(cluster,
                                 from.target().fingerprint(),

@@ -60,6 +60,8 @@ import io.spillway.tiering.targets.PackCheck;
 public final class RestoreJobs extends JobRunner<RestoreJob> {
     private static final RowCodec<RestoreJob> ROWS = RowLayout.RESTORE_JOB
             .of((_, row) -> Cbor.decodeBase64(row, RestoreJob.class), Cbor::encodeBase64);
+    /** A scan is bound by the processor, and sorts in 8 MiB of memory. */
+    private static final int CONCURRENT_SCANS = Math.min(4, Runtime.getRuntime().availableProcessors());
 
     private final Optional<UnfinishedRestore.Replica> replica;
     private final RemoteObjects packs;
@@ -138,11 +140,11 @@ public final class RestoreJobs extends JobRunner<RestoreJob> {
         };
     }
 
-    /** Scans on one thread of its own, so that no bucket's arrival waits for the scan of another. */
+    /** Scans on threads of their own, so that no bucket's arrival waits for the scan of another. */
     private void finishBuckets(JobRun<RestoreJob> run, UnfinishedRestore restore) throws Exception {
         Queue<Future<?>> scans = new ConcurrentLinkedQueue<>();
-        try (ExecutorService scanner = Executors
-                .newSingleThreadExecutor(Thread.ofPlatform().daemon().name("restore-scan").factory())) {
+        try (ExecutorService scanner = Executors.newFixedThreadPool(CONCURRENT_SCANS,
+                Thread.ofPlatform().daemon().name("restore-scan-", 0).factory())) {
             Consumer<ContainerRef> queueScan = bucket -> scans.add(scanner.submit(() -> {
                 run.throttle().throwIfStopped();
                 scan(restore, bucket);

@@ -95,7 +95,7 @@ public final class Training {
         if (code != 0) {
             throw new IOException("the commands ended with " + code);
         }
-        exportFromBackup(work);
+        restoreFromS3(work, data, s3);
         TrainingClient.visitDashboard(login, BUCKET);
         if (CLUSTER_LOAD.isPositive()) {
             ClusterTraining.run(data, s3, BUCKET, CLUSTER_LOAD);
@@ -105,13 +105,23 @@ public final class Training {
         }
     }
 
-    /** A restore and an export from a backup start from the appliance's cache, so they run in this JVM. */
-    private static void exportFromBackup(Path work) throws IOException {
-        TrainingCommands.run(
-                List.of("backup", "export", "share/folder-1", work.resolve("from-backup"), "--from", "cold", "--type",
-                        "directory",
-                        "--path", work.resolve("cold"), "--recovery-key", work.resolve("recovery-key")),
+    /**
+     * A restore and an export from a backup start from the appliance's cache, so they run in this JVM. The appliance's
+     * own gateway stands in for the cloud.
+     */
+    private static void restoreFromS3(Path work, Path data, URI s3) throws IOException {
+        List<Object> place = List.of("--type", "s3", "--bucket", BUCKET, "--prefix", "far/", "--endpoint", s3,
+                "--credentials", data.resolve("credentials"));
+        List<Object> appliance = List.of("--data", data);
+        TrainingCommands.run(List.of("backup", "export", "share/folder-1", work.resolve("from-backup"), "--from", "cold",
+                "--type", "directory", "--path", work.resolve("cold"), "--recovery-key", work.resolve("recovery-key")),
                 List.of("--scratch", work));
+        TrainingCommands.run(List.of("target", "add", "far", "--data", data), place);
+        TrainingCommands.run(List.of("backup", "create", "--to", "far"), appliance);
+        TrainingCommands.run(List.of("backup", "restore", "--read-only", "--buckets", "share", "--from", "far",
+                "--recovery-key", work.resolve("recovery-key"), "--master-key", data.resolve("master.key"), "--data",
+                work.resolve("view")), place);
+        TrainingCommands.run(List.of("target", "remove", "far", "--yes"), appliance);
     }
 
     /** Starts the appliance on a thread of its own, which the end of the process stops. */

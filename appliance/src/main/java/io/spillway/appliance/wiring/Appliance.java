@@ -21,6 +21,7 @@ import io.spillway.appliance.job.JobAlarms;
 import io.spillway.appliance.log.Logs;
 import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.node.Bootstrap;
+import io.spillway.appliance.node.NativeLibraries;
 import io.spillway.appliance.node.OutgoingConnections;
 import io.spillway.appliance.node.ReadOnlyView;
 import io.spillway.appliance.node.RestoreJobs;
@@ -103,6 +104,10 @@ public final class Appliance implements AutoCloseable {
         context.getBean(Metrics.class).observeFunctions(context.getBean(FunctionTriggers.class));
         if (view.isEmpty()) {
             context.getBean(Bootstrap.class).createBuckets(context.getBean(ClusterNode.class));
+        }
+        if (context.getBean(RestoreJobs.class).countRemaining() > 0) {
+            // Clients are waiting for this node, and their first reads come from compressed packs.
+            context.getBean(ShutdownStack.class).add("native libraries", NativeLibraries.preload());
         }
         LISTENER_BEANS.forEach(context::getBean);
         this.context = context;

@@ -46,8 +46,10 @@ record LostAppliance(Launcher launcher, Path folder, List<String> place) {
     void fill(List<Import> imports) throws IOException, InterruptedException {
         var bed = new Testbed(launcher, folder, Duration.ZERO);
         try (Appliance node = Appliance.start(launcher, folder.resolve("lost"), TieringDriver.NO_RELEASE_GRACE)) {
-            bed.spillway(node, Stream.concat(Stream.of("target", "add", TARGET, "--save-key", recoveryKey()),
-                    place.stream()).toArray(String[]::new));
+            // An earlier build may lack --save-key.
+            String added = bed.spillway(node,
+                    Stream.concat(Stream.of("target", "add", TARGET, "--json"), place.stream()).toArray(String[]::new));
+            Files.writeString(Path.of(recoveryKey()), ProtectedNode.field("recoveryKey", added));
             bed.spillway(node, "key", "recovery", "check", "--recovery-key", recoveryKey());
             bed.spillway(node, "policy", "apply", "--yes", Files.writeString(folder.resolve("policy.yaml"), """
                     apiVersion: spillway/v1

@@ -93,7 +93,7 @@ record ProtectedNode(Testbed bed, Appliance appliance) implements AutoCloseable 
         return appliance.get("/v1/protection/" + BUCKET);
     }
 
-    private static String field(String name, String json) throws IOException {
+    static String field(String name, String json) throws IOException {
         return Pattern.compile("\"" + name + "\":\"([^\"]+)\"").matcher(json).results().findFirst()
                 .orElseThrow(() -> new IOException("the answer has no " + name + ": " + json)).group(1);
     }

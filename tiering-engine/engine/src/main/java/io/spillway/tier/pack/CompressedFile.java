@@ -45,6 +45,11 @@ public final class CompressedFile {
         }
     }
 
+    /** Loads and links Zstandard's native library, which the first decompression would otherwise wait for. */
+    public static void loadLibrary() throws IOException {
+        new ZstdInputStreamNoFinalizer(InputStream.nullInputStream()).close();
+    }
+
     /** Returns the plain bytes. The stream wraps {@link CloudException.Corrupt} if a compressed file is damaged. */
     public static InputStream decompress(InputStream stored) throws IOException {
         var start = new PushbackInputStream(stored, MAGIC.length);

@@ -135,6 +135,11 @@ public final class Database implements AutoCloseable {
         }
     }
 
+    /** Loads SQLite's native library, which the first connection would otherwise wait for. */
+    public static void loadLibrary() throws SQLException {
+        new SQLiteConfig().createConnection("jdbc:sqlite::memory:").close();
+    }
+
     private static Database connect(Path file, boolean create, boolean readOnly) {
         SQLiteConfig config = new SQLiteConfig();
         if (!create) {
