@@ -9,6 +9,7 @@
 !{var ready = job.state() == WorkState.READY; var inGrace = OffloadView.isInGracePeriod(job);}
 !{var waits = inGrace && job.graceEnd() != null && job.graceEnd().isAfter(java.time.Instant.now().plusSeconds(300));}
 !{var busy = !job.ended() && !ready && !waits && job.state() != WorkState.PAUSED;}
+!{var doubted = job.readiness() != null && !job.readiness().holds();}
 @template.layout(visit = visit, title = "Free the source", command = "spillway job show " + job.id(), content = @`
 <div id="now" hx-get="/offload/free-jobs/${job.id()}?refresh" hx-trigger="every ${busy ? "1s" : "300s"}"
 hx-select="#now" hx-swap="outerHTML" hx-disinherit="*">
@@ -20,6 +21,9 @@ hx-select="#now" hx-swap="outerHTML" hx-disinherit="*">
 @if(job.missingGrant() != null)<p class="notice warn">${Words.capitalize(job.missingGrant())}</p>@endif
 @if(ready)
 @for(var notice : job.notices())<p class="notice">${Remedies.forPage(notice)}</p>@endfor
+@if(doubted)
+@template.part.assessment(assessment = job.readiness(), acceptPath = "/offload/free-jobs/" + job.id() + "/accept", question = "Accept this loss? The files can then be removed in spite of it.")
+@endif
 @if(job.leftOver().files() > 0)
 <p class="notice warn">Earlier jobs left ${OffloadView.describe(job.leftOver())} in the quarantine. This job puts them
 back, and then checks them like all others.</p>
@@ -33,7 +37,7 @@ back, and then checks them like all others.</p>
 <div><dt>Returned</dt><dd>${OffloadView.describe(job.returned())}</dd></div>
 </dl>
 <div class="deeds">
-@if(ready && !job.listOnly() && job.missingGrant() == null && job.planned().files() + job.leftOver().files() > 0)
+@if(ready && !doubted && !job.listOnly() && job.missingGrant() == null && job.planned().files() + job.leftOver().files() > 0)
 !{var question = "The files leave their folders now, and are DELETED from the share after " + job.grace()
 + ". The target then has their only copy. Continue?";}
 <button class="main danger" hx-post="/jobs/${job.id()}/resume" hx-target="#answer"

@@ -15,7 +15,7 @@ on the share, and is checked again before it is deleted. You review a plan first
 <small>It is needed once for each target and recovery key.</small></label>
 <label>Grace period <input name="grace" autocomplete="off" placeholder="7d"></label>
 <label>Idle time <input name="idle" autocomplete="off" placeholder="30d">
-<small>Files that were read more recently, and after their copy, stay.</small></label>
+<small>Files stay that arrived, or were read after their copy, more recently. 0s frees them too.</small></label>
 <label>Exclude <input name="exclude" autocomplete="off" placeholder="none, or *.pst, /legal"></label>
 <div>@template.part.deed(visit = visit, needs = "operator", label = "Find files that are safe to remove", look = "main")</div>
 </form>

@@ -2,6 +2,7 @@
 @import io.spillway.dashboard.Words
 @param AssessmentAnswer assessment
 @param String acceptPath = ""
+@param String question = "Accept this loss? The copy then counts as complete without it."
 @if(assessment != null)
 <div class="notice ${assessment.holds() ? "good" : "bad"}">
 <p>${Words.capitalize(assessment.headline())}.</p>
@@ -9,7 +10,7 @@
 @for(var check : assessment.checks())
 @if(check.state() != AssessmentAnswer.State.PASSED && (shown.add(check.reason()) || check.acceptable()))
 <p><strong>${Words.capitalize(check.state().name().toLowerCase(java.util.Locale.ROOT))}:</strong> ${check.reason()}
-@if(check.acceptable() && check.state() == AssessmentAnswer.State.FAILED && !acceptPath.isEmpty())<button hx-post="${acceptPath}/${check.check()}" hx-target="#answer" hx-confirm="Accept this loss? The copy then counts as complete without it.">Accept this loss<span class="unseen"> ${check.check()}</span></button>@endif</p>
+@if(check.acceptable() && check.state() == AssessmentAnswer.State.FAILED && !acceptPath.isEmpty())<button hx-post="${acceptPath}/${check.check()}" hx-target="#answer" hx-confirm="${question}">Accept this loss<span class="unseen"> ${check.check()}</span></button>@endif</p>
 @elseif(check.checked() != null && check.total() != null && check.checked() < check.total())
 <p><strong>Sampled:</strong> ${check.title()} (${Words.count(check.checked())} of ${Words.count(check.total())})</p>
 @endif

@@ -77,9 +77,10 @@ record OffloadTour(Terminal terminal, SingleNode node, ShareCopy share) implemen
         Narration narration = terminal.narration();
         String receipt = rehearseRestore();
         terminal.showQuietly("node", "folder", "add", "--free", share.root());
-        narration.printParagraph("Files normally wait in a quarantine for a week; the tour skips that wait.");
+        narration.printParagraph("Files normally wait in a quarantine for a week; the tour skips that wait."
+                + " It also frees files that have only just arrived, and accepts what cannot matter for a copy.");
         terminal.printAndRun("bucket", "free-source", share.root(), DemoPolicy.BUCKET, "--rehearsal", receipt,
-                "--grace", "0s", "--yes", "--wait");
+                "--grace", "0s", "--idle", "0s", "--accept", "access-times,hidden-attributes", "--yes", "--wait");
         List<Path> missing = share.listMissing();
         requireAsSurveyed(cold.files(), missing.size(), "files left the copy");
         Path note = missing.getFirst().resolveSibling(ShareNames.NOTE);

@@ -24,6 +24,7 @@ import io.spillway.admin.call.JobCalls;
 import io.spillway.admin.free.FreeJobAnswer;
 import io.spillway.admin.free.SafeFilesAnswer;
 import io.spillway.appliance.free.FreeRequests;
+import io.spillway.cli.common.AcceptedLosses;
 import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.ApplianceOptions;
 import io.spillway.cli.common.Confirmation;
@@ -33,6 +34,7 @@ import io.spillway.cli.common.Waiting;
 import io.spillway.cli.job.FreeText;
 import io.spillway.cli.job.TransferWatch;
 import io.spillway.cluster.api.verdict.JobClaims;
+import io.spillway.cluster.api.verdict.ShareClaims;
 import io.spillway.transfer.folder.FileNames;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -74,7 +76,7 @@ final class FreeSourceCommand extends ConsoleCommand implements Callable<Integer
 
     @Option(names = "--idle", paramLabel = "DURATION", defaultValue = FreeRequests.DEFAULT_IDLE,
             converter = Waiting.DurationConverter.class,
-            description = "Keep files that were read after their copy and within this time (default:"
+            description = "Keep files that arrived, or were read after their copy, within this time (default:"
                     + " ${DEFAULT-VALUE}).")
     private Duration idle = Duration.ZERO;
 
@@ -91,6 +93,9 @@ final class FreeSourceCommand extends ConsoleCommand implements Callable<Integer
     private Optional<Duration> timeout = Optional.empty();
 
     @Mixin
+    private final AcceptedLosses accepted = new AcceptedLosses();
+
+    @Mixin
     private final Confirmation confirmation = new Confirmation();
 
     @Mixin
@@ -102,13 +107,15 @@ final class FreeSourceCommand extends ConsoleCommand implements Callable<Integer
     @Override
     public Integer call() throws Exception {
         Map<String, Object> request = buildRequest();
+        List<String> losses = accepted.of(ShareClaims.READY_TO_FREE);
         try (var watch = new TransferWatch(appliance, err())) {
             FreeJobAnswer created = watch.call(FreeCalls.plan(request));
             if (created.state() == WorkState.PLANNING) {
-                FreeJobAnswer plan = await(watch, created, job -> job.state() != WorkState.PLANNING, Optional.empty());
-                if (plan.ended()) {
-                    throw new RefusedException(Objects.requireNonNullElse(plan.problem(), "the plan was cancelled"));
+                FreeJobAnswer planned = await(watch, created, job -> job.state() != WorkState.PLANNING, Optional.empty());
+                if (planned.ended()) {
+                    throw new RefusedException(Objects.requireNonNullElse(planned.problem(), "the plan was cancelled"));
                 }
+                FreeJobAnswer plan = losses.isEmpty() ? planned : watch.call(FreeCalls.accept(planned.id(), losses));
                 if (planOnly || !(FreeText.hasWork(plan) || list.isPresent())) {
                     watch.call(JobCalls.control(plan.id(), "cancel"));
                     answer.print(AdminClient.write(plan), () -> FreeText.plan(plan) + "\nNothing was changed.\n");
@@ -159,6 +166,9 @@ final class FreeSourceCommand extends ConsoleCommand implements Callable<Integer
         try {
             if (plan.missingGrant() != null) {
                 throw new RefusedException(plan.missingGrant());
+            }
+            if (FreeText.findDoubts(plan).isPresent()) {
+                throw new RefusedException("nothing was moved; correct what the plan names, or accept the loss");
             }
             confirmation.require(list.isPresent()
                     ? "The files will be downloaded, which the provider may bill."

@@ -12,6 +12,7 @@ import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cluster.api.verdict.CopyClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "put-back", description = {"Puts offloaded files back into their share, and never replaces anything.",
@@ -30,6 +31,9 @@ final class PutBackCommand extends ConsoleCommand implements Callable<Integer> {
             description = "A file or folder, relative to DIR (default: all).")
     private String path = "";
 
+    @Option(names = "--elsewhere", description = "Allow a DIR other than the recorded share, as after the share has moved.")
+    private boolean elsewhere;
+
     @Mixin
     private final TransferOptions transfer = new TransferOptions();
 
@@ -37,6 +41,9 @@ final class PutBackCommand extends ConsoleCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Map<String, Object> request = transfer.toRequestFields(source);
         request.putAll(Map.of("folder", share, "path", path));
+        if (elsewhere) {
+            request.put("elsewhere", true);
+        }
         if (transfer.isLocal()) {
             try {
                 transfer.nameLocalFolder(request, "folder", Path.of(share));

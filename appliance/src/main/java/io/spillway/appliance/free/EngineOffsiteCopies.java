@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
@@ -141,9 +142,24 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
         return Optional.empty();
     }
 
+    private Stream<Policy> policies() throws ObjectStoreException {
+        return tiering.governingPolicies(findBucket().account(), name).stream().map(PolicyVersion::policy);
+    }
+
+    @Override
+    public boolean selectsByTime() throws ObjectStoreException {
+        String account = findBucket().account().value();
+        return selectsByReads() || policies().anyMatch(policy -> !policy.timeConditions(account, name.value()).isEmpty());
+    }
+
+    @Override
+    public boolean selectsByReads() throws ObjectStoreException {
+        return policies().anyMatch(Policy::mayDependOnReads);
+    }
+
     @Override
     public List<String> listExpiryRules() throws ObjectStoreException {
-        return tiering.governingPolicies(findBucket().account(), name).stream().map(PolicyVersion::policy)
+        return policies()
                 .flatMap(policy -> policy.rules().stream().filter(rule -> rule.then() instanceof Rule.Action.Expire)
                         .map(rule -> rule.name() + " of policy " + policy.name()))
                 .toList();

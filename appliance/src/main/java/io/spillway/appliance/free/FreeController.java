@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 import io.micronaut.http.HttpResponse;
@@ -18,6 +19,7 @@ import io.micronaut.http.annotation.QueryValue;
 import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.ErrorAnswer;
 import io.spillway.admin.WorkState;
@@ -50,6 +52,7 @@ import io.spillway.transfer.free.FreeRequest;
 import io.spillway.transfer.free.FreeTally;
 import io.spillway.transfer.free.Outcome;
 import io.spillway.transfer.free.SafeLists;
+import org.jspecify.annotations.Nullable;
 
 /** Removes offloaded files from their share. */
 @Controller("/v1")
@@ -70,6 +73,19 @@ class FreeController {
             throws Refused, JobRefusedException, ObjectStoreException {
         return toAnswer(requests.plan(RequestNamespace.current(), wanted), List.of());
     }
+
+    /** Accepts losses that the readiness of a plan names. */
+    @Post("/free-jobs/{id}/accept")
+    @Needs(Role.OPERATOR)
+    FreeJobAnswer acceptShareLosses(@PathVariable String id, @Body ShareLosses wanted)
+            throws JobRefusedException, ObjectStoreException {
+        FreeJob job = requests.jobs().accept(require(id).id(), Objects.requireNonNullElse(wanted.accept, List.of()));
+        return toAnswer(job, job.progress().tally().examples());
+    }
+
+    /** @param accept the names of the losses */
+    @Serdeable
+    record ShareLosses(@Nullable List<String> accept) {}
 
     /** Lists the open jobs and the last finished ones, newest first, without names of files. */
     @Get("/free-jobs")
@@ -124,6 +140,8 @@ class FreeController {
                                 .map(file -> new ExampleFile(file.name(), file.detail())).toList()))
                 .toList();
         boolean ready = job.state() == JobState.READY;
+        boolean awaitsStart = ready && !request.listOnly();
+        boolean lacksGrant = awaitsStart && !requests.jobs().access().mayWrite(request.folder());
         List<String> notices = new ArrayList<>(progress.notices());
         if (ready) {
             progress.tally().targets().forEach((target, amount) -> notices.addFirst(describeDownload(target, amount)));
@@ -136,10 +154,8 @@ class FreeController {
                 count(progress.get(Total.DELETED)),
                 count(progress.get(Total.RETURNED)), count(progress.get(Total.LEFT_OVER)), outcomes,
                 progress.tally().problems(), notices,
-                ready && !request.listOnly() && !requests.jobs().access().mayWrite(request.folder())
-                        ? FreeJobs.describeMissingGrant(request.folder())
-                        : null,
-                AssessmentAnswer.of(assess(job)));
+                lacksGrant ? FreeJobs.describeMissingGrant(request.folder()) : null, AssessmentAnswer.of(assess(job)),
+                awaitsStart && !lacksGrant ? AssessmentAnswer.of(progress.doubts().assess(Instant.now())) : null);
     }
 
     private static Assessment assess(FreeJob job) {

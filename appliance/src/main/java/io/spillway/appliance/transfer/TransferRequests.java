@@ -108,11 +108,13 @@ public final class TransferRequests {
 
     /**
      * Puts the files of {@code bucket} under {@code prefix} back into the share whose root is {@code folder}.
-     * {@code path} selects a file or folder relative to that root. The other fields are as for an import.
+     * {@code path} selects a file or folder relative to that root. A folder that is not the recorded
+     * share needs {@code elsewhere}. The other fields are as for an import.
      */
     @Serdeable
     public record WantedPutBack(@Nullable String bucket, @Nullable String prefix, @Nullable String folder,
-            @Nullable String path, @Nullable Long rate, @Nullable List<String> exclude, @Nullable String grant) {}
+            @Nullable String path, @Nullable Long rate, @Nullable List<String> exclude, @Nullable String grant,
+            @Nullable Boolean elsewhere) {}
 
     public TransferRequests(TransferJobs jobs, FreeJobs freeJobs, Transfers transfers, RegistryDirectory directory,
             Path masterKey) {
@@ -244,6 +246,10 @@ public final class TransferRequests {
         var route = new Route.ToFolder(
                 transfers.putBackDestinations().admit(folder, verifyFolderGrant(wanted.grant(), folder)));
         String path = normalizePath(Objects.requireNonNullElse(wanted.path(), ""));
+        if (!isSet(wanted.elsewhere())) {
+            RecordedShares.of(bucket, jobs, freeJobs).requireShare(route.folder().path(),
+                    validatePrefix(wanted.prefix()));
+        }
         try {
             jobs.shares().requireMounted(route.folder().path() + "/" + path,
                     new Excludes(validateExcludes(wanted.exclude())));

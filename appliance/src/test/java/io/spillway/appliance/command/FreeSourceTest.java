@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -115,13 +116,14 @@ class FreeSourceTest {
         Files.writeString(share.resolve("a/touched"), "newer work");
         flipByteKeepingTime(share.resolve("a/same-time"));
         Files.setAttribute(share.resolve("a/chmod"), "unix:mode", 0400);
-        Files.setAttribute(share.resolve("a/read"), "lastAccessTime", FileTime.from(Instant.now()));
+        ahead = ahead.plusHours(2);
+        Files.setAttribute(share.resolve("a/read"), "lastAccessTime", FileTime.from(Instant.now().plus(ahead)));
         Files.createLink(folder.resolve("outside-name"), share.resolve("a/linked"));
         applyPolicy(expireSoon("a/expires"));
 
         FreeJobAnswer job;
         try (var _ = FileChannel.open(share.resolve("a/open"), StandardOpenOption.WRITE)) {
-            job = free(ExitCode.DONE, "--grace", "2m", "--exclude", "excluded");
+            job = free(ExitCode.DONE, "--grace", "2m", "--idle", "1h", "--exclude", "EXCLUDED");
         }
         assertThat(kept(job)).containsOnly(Map.entry("a/new", "not_offloaded"), Map.entry("a/touched", "changed"),
                 Map.entry("a/same-time", "changed"), Map.entry("a/chmod", "changed"),
@@ -187,7 +189,7 @@ class FreeSourceTest {
         assertThat(listFiles(share)).containsExactlyInAnyOrder("early/one", "early/two", "single", "late/file");
         assertThat(call(FreeCalls.freedSpace())).noneMatch(freed -> freed.bucket().equals(bucket) && freed.bytes() > 0);
         offload();
-        assertThat(kept(free(ExitCode.DONE, "--grace", "0s")).values()).hasSize(4).containsOnly("recently_read");
+        assertThat(kept(free(ExitCode.DONE, "--grace", "0s", "--idle", "30d")).values()).hasSize(4).containsOnly("recently_read");
     }
 
     @Test
@@ -198,21 +200,56 @@ class FreeSourceTest {
         assertThat(run("bucket", "offload", folder.resolve("shares"), bucket, "--plan").err()).as("a second share")
                 .contains("prefix");
         String former = receipt;
-        assertThat(run("bucket", "free-source", share, bucket, "--yes", "--rehearsal", receipt).err())
+        assertThat(runFree("--yes").err())
                 .containsIgnoringWhitespaces("node folder add --free");
         free(ExitCode.DONE, "--list", folder.resolve("list"));
         assertThat(folder.resolve("list")).hasContent(share.resolve("file") + "\0");
         succeed("node", "folder", "add", "--free", share);
-        assertThat(run("bucket", "free-source", share, bucket).err()).contains("DELETED", "--yes");
+        assertThat(runFree().err()).contains("DELETED", "--yes");
 
         saveRecoveryKey(succeed("key", "recovery", "rotate", "--yes"));
-        CommandRun unrehearsed = run("bucket", "free-source", share, bucket, "--yes");
+        CommandRun unrehearsed = run("bucket", "free-source", share, bucket, "--yes", "--idle", "0s");
         assertThat(unrehearsed.code()).isEqualTo(ExitCode.FAILED);
         assertThat(unrehearsed.out()).contains("No file is safe", "--rehearse");
         assertThat(run("bucket", "free-source", share, bucket, "--yes", "--rehearsal", former).err())
                 .contains("fits no target");
         assertThat(share.toFile().list()).containsExactly("file");
         assertThat(Files.getAttribute(share.resolve("file"), "lastAccessTime")).isEqualTo(OLD);
+    }
+
+    @Test
+    @Tag("slow")
+    void whatOnlyLooksColdStaysAndADoubtfulExcludeStopsTheJob() throws Exception {
+        write("app/.git/objects/a", "app/main.c", "design/._logo.eps", "mail/2018.pst", "scan.tif", "#recycle/old.zip");
+        assertThat(succeed("bucket", "offload", share, bucket, "--yes", "--wait")).contains("recycle bins");
+        offload();
+
+        assertThat(kept(free(ExitCode.DONE, "--grace", "0s", "--idle", "30d"))).containsOnly(
+                Map.entry("app/.git/objects/a", "part_of_document"), Map.entry("app/main.c", "part_of_document"),
+                Map.entry("design/._logo.eps", "part_of_document"), Map.entry("mail/2018.pst", "recently_arrived"),
+                Map.entry("scan.tif", "recently_arrived"));
+        assertThat(runFree("--yes", "--exclude", "*.{pst,accdb}", "--accept", "unmatched-excludes").err())
+                .containsIgnoringWhitespaces("is not understood");
+        CommandRun mistyped = runFree("--yes", "--exclude", "*.pts");
+        assertThat(mistyped.code()).isEqualTo(ExitCode.FAILED);
+        assertThat(mistyped.out() + mistyped.err()).contains("*.pts", "--accept unmatched-excludes");
+        String plan = call(FreeCalls.plan(Map.of("folder", share.toString(), "bucket", bucket, "idle", "0s", "exclude",
+                List.of("*.pts")))).id();
+        DisasterScenario.await(() -> call(FreeCalls.show(plan)).state() == WorkState.READY);
+        assertThat(run("job", "resume", plan).err()).containsIgnoringWhitespaces("accept the loss unmatched-excludes");
+        assertThat(listFiles(share)).hasSize(6);
+
+        assertThat(free(ExitCode.DONE, "--grace", "0s", "--exclude", "*.pts", "--accept", "unmatched-excludes").deleted()
+                .files()).isEqualTo(2);
+
+        Path other = Files.createDirectories(folder.resolve("shares/marketing/logos")).getParent();
+        for (Path wrong : List.of(other, share.resolve("mail"))) {
+            assertThat(run("bucket", "put-back", bucket, wrong, "--yes", "--wait").err())
+                    .containsIgnoringWhitespaces("is not known to come from", share.toString(), "--elsewhere");
+        }
+        succeed("bucket", "put-back", bucket + "/mail", share.resolve("mail"), "--wait");
+        succeed("bucket", "put-back", bucket, other, "scan.tif", "--elsewhere", "--wait");
+        assertThat(listFiles(other)).containsExactly("scan.tif");
     }
 
     @Test
@@ -571,11 +608,20 @@ class FreeSourceTest {
     }
 
     private FreeJobAnswer free(int exitCode, Object... options) throws Exception {
-        CommandRun run = run(Stream.concat(
-                Stream.of("bucket", "free-source", share, bucket, "--rehearsal", receipt, "--yes", "--wait", "--json"),
-                Stream.of(options)).toArray());
+        CommandRun run = runFree(Stream.concat(Stream.of("--yes", "--wait", "--json"), Stream.of(options)).toArray());
         assertThat(run.code()).as(run.out() + run.err()).isEqualTo(exitCode);
         return AdminClient.read(run.out(), FreeJobAnswer.class);
+    }
+
+    /** The files of a test have only just arrived, and its user need not be root. */
+    private CommandRun runFree(Object... options) {
+        List<Object> words = new ArrayList<>(List.of("bucket", "free-source", share, bucket, "--rehearsal", receipt,
+                "--accept", "hidden-attributes"));
+        words.addAll(List.of(options));
+        if (!words.contains("--idle")) {
+            words.addAll(List.of("--idle", "0s"));
+        }
+        return run(words.toArray());
     }
 
     private FreeJobAnswer endGrace(FreeJobAnswer job) throws Exception {

@@ -17,6 +17,7 @@ public final class Excludes {
 
     private final Set<Pattern> matched = new HashSet<>();
     private boolean excludingSnapshotFolders;
+    private boolean ignoringCase;
 
     private record Pattern(String given, List<String> segments, boolean anchored) {
         static Pattern of(String given) {
@@ -30,24 +31,33 @@ public final class Excludes {
         this.patterns = patterns.stream().map(Pattern::of).toList();
     }
 
-    /** Makes a walk leave out and report the snapshot folders of a NAS, and returns this object. */
+    /** Makes a walk leave out and report the snapshot folders and recycle bins of a NAS, and returns this object. */
     public Excludes excludingSnapshotFolders() {
         excludingSnapshotFolders = true;
         return this;
     }
 
-    /** Returns whether a folder of this name is left out as a snapshot. Any thread may ask. */
+    /** Makes the patterns match names in any case, as Windows users expect, and returns this object. */
+    public Excludes ignoringCase() {
+        ignoringCase = true;
+        return this;
+    }
+
+    /** Returns whether a folder of this name is left out as a snapshot or a recycle bin. Any thread may ask. */
     public boolean isSnapshot(String segment) {
-        return excludingSnapshotFolders && ShareNames.isSnapshotFolder(segment);
+        return excludingSnapshotFolders && ShareNames.isSnapshotOrRecycleBin(segment);
     }
 
     /** A notice for each pattern that has matched no name so far. */
     public List<Transfer.Notice> unmatched() {
-        return patterns.stream().filter(pattern -> !matched.contains(pattern))
-                .map(pattern -> new Transfer.Notice("The exclude pattern \"" + pattern.given()
+        return unmatchedPatterns().stream().map(pattern -> new Transfer.Notice("The exclude pattern \"" + pattern
                         + "\" matches nothing. Paths are relative to the source, and the wildcards are * and ?.",
                         false))
                 .toList();
+    }
+
+    public List<String> unmatchedPatterns() {
+        return patterns.stream().filter(pattern -> !matched.contains(pattern)).map(Pattern::given).toList();
     }
 
     /** Whether this name, relative to the root of the transfer, is left out. */
@@ -63,7 +73,7 @@ public final class Excludes {
         return !matching.isEmpty();
     }
 
-    private static boolean startsWith(List<String> segments, List<String> patterns) {
+    private boolean startsWith(List<String> segments, List<String> patterns) {
         BitSet reached = new BitSet();
         reached.set(0);
         for (String pattern : patterns) {
@@ -83,7 +93,7 @@ public final class Excludes {
     }
 
     /** Backtracks to the last star only, so no pattern takes exponential time. */
-    private static boolean matches(String pattern, String text) {
+    private boolean matches(String pattern, String text) {
         int p = 0;
         int t = 0;
         int star = -1;
@@ -92,7 +102,7 @@ public final class Excludes {
             if (p < pattern.length() && pattern.charAt(p) == '*') {
                 star = p++;
                 resume = t;
-            } else if (p < pattern.length() && (pattern.charAt(p) == '?' || pattern.charAt(p) == text.charAt(t))) {
+            } else if (p < pattern.length() && (pattern.charAt(p) == '?' || pattern.regionMatches(ignoringCase, p, text, t, 1))) {
                 p++;
                 t++;
             } else if (star >= 0) {

@@ -57,7 +57,7 @@ public record Finding(Kind kind, String name, String detail) {
         /** From format level 26. */
         ACL_UNKNOWN(false, "imported by a release that kept no ACLs: the copy of a file that had one may grant more"),
         KEPT(false, "differ from their archived copies: left as they are on the share"),
-        SNAPSHOT_FOLDER(false, "snapshot folders: left out; --include-snapshots copies them"),
+        SNAPSHOT_FOLDER(false, "snapshot folders and recycle bins: left out; --include-snapshots copies them"),
         NO_LONGER_DUE(false, "files of the plan that were read, changed or removed before their turn: not copied"),
         NOT_IN_TARGET(true, "in the bucket, but in no target"),
         NOT_IN_BUCKET(true,

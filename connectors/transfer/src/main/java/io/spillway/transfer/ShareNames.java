@@ -1,6 +1,7 @@
 package io.spillway.transfer;
 
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** The names on a share that are not its users' files. Each method takes one segment of a path. */
 public final class ShareNames {
@@ -14,15 +15,23 @@ public final class ShareNames {
     private static final Set<String> SNAPSHOT_FOLDERS = Set.of(".snapshot", "~snapshot", ".snapshots", ".snap", ".zfs",
             "#snapshot", "@Recently-Snapshot");
 
+    /**
+     * These are the recycle bins of Windows, macOS, Linux desktops, Samba, Unraid, Synology, QNAP, Buffalo and Netatalk,
+     * and the folders in which Windows keeps shadow copies and the conflicts of DFS replication.
+     */
+    private static final Pattern RECYCLE_BINS = Pattern.compile("\\$recycle\\.bin|recycler|\\.trash(es|-\\d+)?"
+            + "|\\.recycle(\\.bin)?|[#@]recycle|trashbox|network trash folder|system volume information|dfsrprivate",
+            Pattern.CASE_INSENSITIVE);
+
     private ShareNames() {}
 
-    public static boolean isSnapshotFolder(String segment) {
-        return SNAPSHOT_FOLDERS.contains(segment);
+    public static boolean isSnapshotOrRecycleBin(String segment) {
+        return SNAPSHOT_FOLDERS.contains(segment) || RECYCLE_BINS.matcher(segment).matches();
     }
 
     /** Whether a file system or a NAS makes an entry of this name by itself, so that it also exists without a share. */
     public static boolean isMadeByTheSystem(String segment) {
-        return segment.equals("lost+found") || isSnapshotFolder(segment);
+        return segment.equals("lost+found") || isSnapshotOrRecycleBin(segment);
     }
 
     public static boolean isWrittenBySpillway(String segment) {

@@ -21,4 +21,11 @@ class ExcludesTest {
     void aDoubleStarStandsForAnyNumberOfFolders(String pattern, String name, boolean matches) {
         assertThat(new Excludes(List.of(pattern)).matches(name)).isEqualTo(matches);
     }
+
+    @ParameterizedTest
+    @CsvSource({"$RECYCLE.BIN,true", "$Recycle.Bin,true", "'#recycle',true", "@Recycle,true", ".recycle,true",
+            ".Trash-1000,true", ".Trashes,true", "Network Trash Folder,true", "recycle,false", "Trash,false"})
+    void recycleBinsAreLeftOutLikeSnapshots(String name, boolean leftOut) {
+        assertThat(new Excludes(List.of()).excludingSnapshotFolders().isSnapshot(name)).isEqualTo(leftOut);
+    }
 }

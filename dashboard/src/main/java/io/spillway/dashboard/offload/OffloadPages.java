@@ -118,6 +118,13 @@ public class OffloadPages {
         return Visit.renderHtml(out -> JtefreeJobGenerated.render(out, null, visit, job));
     }
 
+    @Post("/free-jobs/{id}/accept/{loss}")
+    HttpResponse<String> acceptLoss(HttpRequest<?> request, @PathVariable String id, @PathVariable String loss)
+            throws UnreachableException, RefusedException {
+        PageAccess.currentVisit(request).execute(FreeCalls.accept(id, List.of(loss)));
+        return Visit.reloadPage();
+    }
+
     @Post("/put-backs")
     HttpResponse<String> planPutBack(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {

@@ -129,7 +129,7 @@ class OffloadPagesIT {
     }
 
     private void free() {
-        click("Find files that are safe to remove");
+        planToFreeNewFiles();
         shows("main .notice.bad", "enter its receipt");
         shows("main .notice.warn", "node folder add --free");
         assertThat(page.getByText("Remove from the share").count()).isZero();
@@ -141,7 +141,11 @@ class OffloadPagesIT {
                 "directory", "--path", folder.resolve("cold"), "--data", folder.resolve("rehearsal")).out();
         console.go("/offload?step=free");
         fill("rehearsal", rehearsal.replaceFirst("(?s).*--rehearsal\\s+(\\S+).*", "$1"));
-        click("Find files that are safe to remove");
+        fill("exclude", "*.typo");
+        planToFreeNewFiles();
+        shows("main .notice.bad", "*.typo");
+        assertThat(page.getByText("Remove from the share").count()).isZero();
+        acceptLosses();
         click("Remove from the share");
         shows("main .badge", "In quarantine");
         console.screenshot("offload-quarantine");
@@ -151,8 +155,9 @@ class OffloadPagesIT {
 
         console.go("/offload?step=free");
         fill("grace", "0s");
-        click("Find files that are safe to remove");
+        planToFreeNewFiles();
         shows("main .badge", "Ready");
+        acceptLosses();
         console.screenshot("offload-safe");
         visited.put("offload-freed", URI.create(page.url()).getPath());
         List<String> questions = new ArrayList<>();
@@ -201,5 +206,19 @@ class OffloadPagesIT {
 
     private void shows(String selector, String text) {
         PlaywrightAssertions.assertThat(page.locator(selector)).containsText(text);
+    }
+
+    private void planToFreeNewFiles() {
+        fill("idle", "0s");
+        click("Find files that are safe to remove");
+    }
+
+    /** Which losses a plan names depends on the privileges of the tests, and on how their folder is mounted. */
+    private void acceptLosses() {
+        Locator buttons = page.locator("button:has-text('Accept this loss')");
+        for (int left = buttons.count(); left > 0; left--) {
+            buttons.first().click();
+            PlaywrightAssertions.assertThat(buttons).hasCount(left - 1);
+        }
     }
 }

@@ -146,6 +146,6 @@ class ShareFileSystemsIT {
 
     private JsonNode free(String receipt, String grace) {
         return operator.ask("bucket", "free-source", share, "archive", "--rehearsal", receipt, "--idle", "0s",
-                "--grace", grace, "--yes", "--wait");
+                "--accept", "hidden-attributes", "--grace", grace, "--yes", "--wait");
     }
 }

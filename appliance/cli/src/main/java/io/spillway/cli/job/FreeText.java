@@ -1,15 +1,20 @@
 package io.spillway.cli.job;
 
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
+import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.free.FreeJobAnswer;
 import io.spillway.admin.free.FreeJobAnswer.FileCount;
 import io.spillway.admin.free.FreeJobAnswer.FileOutcome;
+import io.spillway.cli.common.Verdict;
 import io.spillway.cli.text.Paragraph;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.ShareClaims;
 
 /** Formats the plan, the progress and the report of a job that frees a share. */
 public final class FreeText {
@@ -32,8 +37,15 @@ public final class FreeText {
         }
         if (hasWork(job)) {
             job.notices().forEach(notice -> text.append('\n').append(Paragraph.of("", notice)));
+            findDoubts(job).ifPresent(doubts -> text.append('\n').append(Verdict.text(doubts)));
         }
         return text.toString();
+    }
+
+    /** Returns the readiness of a plan if it keeps the job from starting. */
+    public static Optional<Assessment> findDoubts(FreeJobAnswer job) {
+        return Optional.ofNullable(job.readiness()).map(sent -> AssessmentAnswer.read(ShareClaims.READY_TO_FREE, sent))
+                .filter(readiness -> !readiness.holds());
     }
 
     public static boolean hasWork(FreeJobAnswer job) {

@@ -1,5 +1,6 @@
 package io.spillway.admin.call;
 
+import java.util.List;
 import java.util.Map;
 
 import io.spillway.admin.Call;
@@ -13,6 +14,10 @@ public final class FreeCalls {
 
     public static Call<FreeJobAnswer> plan(Map<String, ?> fields) {
         return Call.post(FreeJobAnswer.class, "/v1/free-jobs").with(fields);
+    }
+
+    public static Call<FreeJobAnswer> accept(String id, List<String> losses) {
+        return Call.post(FreeJobAnswer.class, "/v1/free-jobs/%s/accept", id).with(Map.of("accept", losses));
     }
 
     public static Call<FreeJobAnswer[]> list() {

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param problems the number of files that stay for a reason on which an operator has to act
  * @param missingGrant why a ready job cannot start; null if it can
  * @param assessment whether the files have left their folders; it holds during the grace period too
+ * @param readiness whether a ready job may start; null for one that only lists, or has no grant
  */
 @Serdeable
 @JsonInclude(JsonInclude.Include.ALWAYS)
@@ -30,7 +31,8 @@ public record FreeJobAnswer(String id, WorkState state, Phase phase, @Nullable S
         String prefix, Instant begun, String grace, @Nullable Instant graceEnd, boolean listOnly, FileCount planned,
         FileCount quarantined, FileCount deleted, FileCount returned, FileCount leftOver, List<FileOutcome> outcomes,
         long problems,
-        List<String> notices, @Nullable String missingGrant, @Nullable AssessmentAnswer assessment) {
+        List<String> notices, @Nullable String missingGrant, @Nullable AssessmentAnswer assessment,
+        @Nullable AssessmentAnswer readiness) {
     @Serdeable
     public enum Phase {
         @JsonProperty("plan")

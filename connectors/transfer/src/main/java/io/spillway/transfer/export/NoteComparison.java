@@ -68,11 +68,13 @@ record NoteComparison(Bucket bucket, Path root, Excludes excludes, Tally tally) 
 
     private void compareFolder(String folder, Predicate<String> wanted) throws ObjectStoreException {
         try {
-            for (FreedFile file : Quarantine.findMissing(root, folder, MAX_MISSING_PER_FOLDER)) {
-                String name = folder + file.name();
-                if (wanted.test(name) && !excludes.matches(name)) {
-                    compareFile(name, file);
-                }
+            List<FreedFile> missing = Quarantine.findMissing(root, folder, MAX_MISSING_PER_FOLDER,
+                    name -> wanted.test(folder + name) && !excludes.matches(folder + name));
+            if (missing.size() == MAX_MISSING_PER_FOLDER) {
+                throw new IOException("it lists more than %,d missing files".formatted(MAX_MISSING_PER_FOLDER - 1));
+            }
+            for (FreedFile file : missing) {
+                compareFile(folder + file.name(), file);
             }
         } catch (IOException e) {
             // A pattern such as *.txt matches the note, but does not exclude the files that it lists.

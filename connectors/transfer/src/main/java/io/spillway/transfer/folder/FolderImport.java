@@ -57,7 +57,7 @@ public final class FolderImport implements Transfer {
     private final Folder folder;
     private final AllowedFolders allowed;
     final DirectImport direct;
-    private volatile boolean sawReads;
+    final ReadEvidence reads;
     /** Each walk reads it again. */
     private volatile TopFolder topFolder = TopFolder.UNKNOWN;
 
@@ -70,6 +70,7 @@ public final class FolderImport implements Transfer {
         this.bucket = bucket;
         this.writer = writer;
         this.forecast = forecast;
+        this.reads = new ReadEvidence(this.forecast.clock().instant());
         this.throttle = throttle;
         rulesReadMetadata = !forecast.needsOnlyListing();
     }
@@ -176,11 +177,6 @@ public final class FolderImport implements Transfer {
         Mounts.require(request.offload().map(TransferRequest.Offload::mounts).orElse(List.of()));
     }
 
-    /** Records that a file was read after its last change, so the share keeps access times. */
-    void recordRead() {
-        sawReads = true;
-    }
-
     private Item item(Entry entry) throws TransferException {
         return switch (entry) {
             case Entry.LeftOut(String name, Kind kind, String detail) -> {
@@ -218,13 +214,8 @@ public final class FolderImport implements Transfer {
     @Override
     public List<Notice> planNotices() {
         List<Notice> notices = new ArrayList<>(forecast.notices());
-        if (!sawReads) {
-            notices.add(
-                    new Notice(
-                            "No file has an access time after its last change, so object.idle counts from that change."
-                                    + " If the share does not record reads (noatime), files in use will look idle.",
-                            false));
-        }
+        reads.findDoubt().ifPresent(
+                doubt -> notices.add(new Notice("The share's access times may mislead object.idle: " + doubt, false)));
         return notices;
     }
 

@@ -166,9 +166,7 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
             return;
         }
         tally.add(Count.TOTAL, file.length());
-        if (lastRead(file).isPresent()) {
-            job.recordRead();
-        }
+        job.reads.add(file);
         reportFindings(tally);
         if (isUpToDate(file)) {
             tally.add(Count.UNCHANGED, file.length());

@@ -41,7 +41,7 @@ public final class Mounts {
         Stream<String> below = mounts.stream().filter(mount -> mount.startsWith(root))
                 .map(mount -> mount.substring(root.length()))
                 .filter(name -> !excludes.matches(name)
-                        && Stream.of(name.split("/")).noneMatch(ShareNames::isSnapshotFolder))
+                        && Stream.of(name.split("/")).noneMatch(ShareNames::isSnapshotOrRecycleBin))
                 .map(name -> root + name);
         return Stream.concat(above.stream(), below).distinct().sorted().toList();
     }

@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -29,6 +30,7 @@ import io.spillway.transfer.folder.FileAcls;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.Xattrs;
+import org.jspecify.annotations.Nullable;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -45,6 +47,8 @@ record FolderNote(Descriptor folder, int owner) {
             """;
     private static final Pattern ITEM = Pattern.compile("\\s*- ([^\t]*)\t\\(modified (\\S+), (\\d+) bytes\\)");
     private static final Pattern DAMAGED_ITEM = Pattern.compile("(?:  - |\\s*- (?=.*\\(modified))([^\t]*\t?)");
+    /** The command, with two quoted paths, is the longest line. */
+    private static final int MAX_LINE_LENGTH = 1 << 16;
     private static final int GROUP_AND_OTHER_SEARCH = 0011;
 
     void append(FreeRequest request, String relative, List<CheckedFile> files, Instant now) throws IOException {
@@ -110,11 +114,11 @@ record FolderNote(Descriptor folder, int owner) {
     }
 
     /** Returns the listed files that are not back. Another file of the same name does not count. */
-    List<FreedFile> findMissing(int limit) throws IOException {
+    List<FreedFile> findMissing(int limit, Predicate<String> isWanted) throws IOException {
         Set<FreedFile> missing = new LinkedHashSet<>();
         Set<String> cut = new HashSet<>();
         try (Descriptor note = open(); BufferedReader lines = Files.newBufferedReader(note.handle())) {
-            for (String line = lines.readLine(); line != null && missing.size() < limit; line = lines.readLine()) {
+            for (String line = readLine(lines); line != null && missing.size() < limit; line = readLine(lines)) {
                 Matcher item = ITEM.matcher(line);
                 Matcher damaged = DAMAGED_ITEM.matcher(line);
                 // A remark that a user has added to the line must not hide its file.
@@ -122,7 +126,7 @@ record FolderNote(Descriptor folder, int owner) {
                     var file = new FreedFile(URLDecoder.decode(item.group(1).replace("+", "%2B"), UTF_8),
                             Instant.parse(item.group(2)), Long.parseLong(item.group(3)));
                     cut.removeIf(start -> isStartOfEntry(start, file.name()));
-                    if (!isBack(file)) {
+                    if (isWanted.test(file.name()) && !isBack(file)) {
                         missing.add(file);
                     }
                 } else if (damaged.lookingAt()) {
@@ -144,6 +148,20 @@ record FolderNote(Descriptor folder, int owner) {
             }
         }
         return List.copyOf(missing);
+    }
+
+    /** Users can write to a note, and a line of any length must not exhaust the heap. */
+    private static @Nullable String readLine(BufferedReader lines) throws IOException {
+        var line = new StringBuilder();
+        for (int next = lines.read(); next != '\n'; next = lines.read()) {
+            if (next < 0) {
+                return line.isEmpty() ? null : line.toString();
+            }
+            if (line.append((char) next).length() > MAX_LINE_LENGTH) {
+                throw new IOException("the note was edited");
+            }
+        }
+        return line.toString().replaceFirst("\r$", "");
     }
 
     /** A file whose status has changed since the note was last written may have been put back, and does not count. */
@@ -182,7 +200,7 @@ record FolderNote(Descriptor folder, int owner) {
     }
 
     void deleteIfNothingIsMissing() throws IOException {
-        if (findMissing(1).isEmpty()) {
+        if (findMissing(1, _ -> true).isEmpty()) {
             Files.delete(folder.child(ShareNames.NOTE));
         }
     }

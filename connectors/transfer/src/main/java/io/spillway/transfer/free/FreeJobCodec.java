@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,6 +23,7 @@ import io.spillway.transfer.free.FreeProgress.Phase;
 /** The stored form of a job, which {@code docs/internals/formats/free-source.md} describes. */
 final class FreeJobCodec {
     static final RowCodec<FreeJob> CODEC = RowLayout.FREE_JOB.of(FreeJobCodec::read, FreeJobCodec::write);
+    private static final String LEVEL_27_SUFFIX = "+";
 
     private FreeJobCodec() {}
 
@@ -38,11 +40,19 @@ final class FreeJobCodec {
         progress.graceEnd().ifPresent(end -> lines.add(List.of("grace-end", end)));
         progress.notices().forEach(notice -> lines.add(List.of("notice", notice)));
         writeAmounts("total", progress.totals(), lines);
-        writeAmounts("outcome", progress.tally().amounts(), lines);
+        progress.tally().amounts().forEach((outcome, amount) -> lines
+                .add(List.of(labelOf("outcome", outcome), outcome, amount.objects(), amount.bytes())));
+        progress.doubts().findings().forEach((check, finding) -> lines.add(List.of("check", check, finding)));
+        progress.doubts().accepted().forEach(loss -> lines.add(List.of("accepted", loss)));
         writeAmounts("target", progress.tally().targets(), lines);
         progress.tally().examples()
-                .forEach(file -> lines.add(List.of("example", file.outcome(), file.name(), file.detail())));
+                .forEach(file -> lines.add(List.of(labelOf("example", file.outcome()), file.outcome(), file.name(), file.detail())));
         return lines.stream().map(RowLayout.FREE_JOB.notation()::join).collect(Collectors.joining("\n"));
+    }
+
+    /** A node of format level 26 skips lines of an unknown name, but fails on an unknown outcome. */
+    private static String labelOf(String label, Outcome outcome) {
+        return outcome.compareTo(Outcome.STRANDED) > 0 ? label + LEVEL_27_SUFFIX : label;
     }
 
     private static void writeAmounts(String label, Map<?, Amount> amounts, List<List<?>> lines) {
@@ -68,12 +78,14 @@ final class FreeJobCodec {
                 Optional.of(job.get(3)).filter(problem -> !problem.isEmpty()),
                 new FreeProgress(Phase.valueOf(phase.get(1)), phase.get(2), tally,
                         lines.amounts("total", FreeProgress.Total::valueOf),
-                        lines.values("grace-end").stream().map(Instant::parse).findFirst(), lines.values("notice")));
+                        lines.values("grace-end").stream().map(Instant::parse).findFirst(), lines.values("notice"),
+                        new Doubts(lines.all("check").collect(Collectors.toMap(line -> line.get(1), line -> line.get(2))),
+                                Set.copyOf(lines.values("accepted")))));
     }
 
     private record Lines(List<List<String>> words) {
         Stream<List<String>> all(String label) {
-            return words.stream().filter(line -> line.getFirst().equals(label));
+            return words.stream().filter(line -> line.getFirst().equals(label) || line.getFirst().equals(label + LEVEL_27_SUFFIX));
         }
 
         List<String> one(String label) {

@@ -1,6 +1,7 @@
 package io.spillway.transfer.free;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -17,6 +18,10 @@ import io.spillway.cluster.api.object.BatchReads;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.cluster.api.verdict.Assessment;
+import io.spillway.cluster.api.verdict.Check;
+import io.spillway.cluster.api.verdict.Result;
+import io.spillway.cluster.api.verdict.ShareClaims;
 import io.spillway.transfer.Tally.Amount;
 import io.spillway.transfer.TransferRequest.Folder;
 import io.spillway.transfer.folder.AllowedFolders;
@@ -91,11 +96,35 @@ public final class FreeJobs extends JobRunner<FreeJob> {
 
     @Override
     public synchronized FreeJob control(String id, JobAction action) throws JobRefusedException, ObjectStoreException {
-        FreeRequest request = loadJob(id).request();
+        FreeJob job = loadJob(id);
+        FreeRequest request = job.request();
         if (action == JobAction.RESUME && !request.listOnly() && !access.mayWrite(request.folder())) {
             throw new JobRefusedException(describeMissingGrant(request.folder()));
         }
+        if (action == JobAction.RESUME && !request.listOnly() && job.state() == JobState.READY) {
+            Assessment readiness = job.progress().doubts().assess(host().clock().instant());
+            if (!readiness.holds()) {
+                Check check = readiness.unmet().getFirst();
+                throw new JobRefusedException(readiness.headline() + ": " + switch (readiness.result(check)) {
+                    case Result.Failed(String reason) -> reason + "; to go on, accept the loss " + check.id();
+                    case Result.Unknown(String reason) -> reason;
+                    case Result.Passed _,Result.Accepted _ -> check.title();
+                });
+            }
+        }
         return super.control(id, action);
+    }
+
+    /** Accepts losses that a ready plan has named. */
+    public synchronized FreeJob accept(String id, List<String> losses) throws JobRefusedException, ObjectStoreException {
+        List<String> known = ShareClaims.READY_TO_FREE.acceptableLosses();
+        if (!known.containsAll(losses)) {
+            throw new JobRefusedException("the losses that can be accepted here are " + String.join(", ", known));
+        }
+        if (loadJob(id).state() != JobState.READY) {
+            throw refusal(loadJob(id), "changed");
+        }
+        return update(id, job -> job.with(job.progress().withDoubts(job.progress().doubts().accepting(losses))));
     }
 
     public static String describeMissingGrant(Folder folder) {

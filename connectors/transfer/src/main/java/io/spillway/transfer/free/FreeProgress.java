@@ -16,9 +16,9 @@ import io.spillway.transfer.Tally.Amount;
  * @param graceEnd when the deletion may begin, once all files are in the quarantine
  */
 public record FreeProgress(Phase phase, String cursor, FreeTally tally, Map<Total, Amount> totals,
-        Optional<Instant> graceEnd, List<String> notices) {
+        Optional<Instant> graceEnd, List<String> notices, Doubts doubts) {
     static final FreeProgress NONE = new FreeProgress(Phase.PLAN, "", FreeTally.EMPTY, Map.of(), Optional.empty(),
-            List.of());
+            List.of(), Doubts.NONE);
 
     /** The names are stored. A job that only lists ends after {@code VERIFY}, and a cancelled one skips to the end. */
     public enum Phase {
@@ -55,7 +55,7 @@ public record FreeProgress(Phase phase, String cursor, FreeTally tally, Map<Tota
     FreeProgress with(Total total, Amount amount) {
         Map<Total, Amount> all = new TreeMap<>(totals);
         all.put(total, amount);
-        return new FreeProgress(phase, cursor, tally, all, graceEnd, notices);
+        return new FreeProgress(phase, cursor, tally, all, graceEnd, notices, doubts);
     }
 
     FreeProgress plus(Total total, Amount amount) {
@@ -63,18 +63,22 @@ public record FreeProgress(Phase phase, String cursor, FreeTally tally, Map<Tota
     }
 
     FreeProgress begin(Phase next) {
-        return new FreeProgress(next, "", next == Phase.VERIFY ? FreeTally.EMPTY : tally, totals, graceEnd, notices);
+        return new FreeProgress(next, "", next == Phase.VERIFY ? FreeTally.EMPTY : tally, totals, graceEnd, notices, doubts);
     }
 
     FreeProgress advanceTo(String name, List<CheckedFile> counted) {
-        return new FreeProgress(phase, name, tally.plus(counted), totals, graceEnd, notices);
+        return new FreeProgress(phase, name, tally.plus(counted), totals, graceEnd, notices, doubts);
     }
 
     FreeProgress withGraceEnd(Instant end) {
-        return new FreeProgress(phase, cursor, tally, totals, Optional.of(end), notices);
+        return new FreeProgress(phase, cursor, tally, totals, Optional.of(end), notices, doubts);
     }
 
     FreeProgress withNotices(List<String> sentences) {
-        return new FreeProgress(phase, cursor, tally, totals, graceEnd, sentences);
+        return new FreeProgress(phase, cursor, tally, totals, graceEnd, sentences, doubts);
+    }
+
+    FreeProgress withDoubts(Doubts found) {
+        return new FreeProgress(phase, cursor, tally, totals, graceEnd, notices, found);
     }
 }

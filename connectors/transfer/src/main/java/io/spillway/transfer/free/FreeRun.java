@@ -175,11 +175,11 @@ final class FreeRun {
 
     private SafetyCheck newCheck(Share share, Descriptor tree) {
         return new SafetyCheck(run.job(), share, tree, jobs.reads, jobs.offsite.apply(request.bucket()), clock,
-                run.throttle());
+                run.throttle(), new Documents(share.root()));
     }
 
     private Excludes excludes() {
-        return new Excludes(request.excludes()).excludingSnapshotFolders();
+        return new Excludes(request.excludes()).excludingSnapshotFolders().ignoringCase();
     }
 
     private FileWindows walk(Share share, Excludes excludes) throws IOException {
@@ -207,36 +207,37 @@ final class FreeRun {
             throw new Refused("files on " + share.fileSystem()
                     + " may be open on other machines, so --grace must be at least 1d");
         }
-        boolean seesAll = progress().cursor().isEmpty();
+        // The findings need the whole walk, so an interrupted plan starts again.
+        save(FreeProgress.NONE);
+        var examination = new ShareExamination(request, share, clock.instant());
         Excludes excludes = excludes();
         SafetyCheck check = newCheck(share, root);
         FileWindows windows = walk(share, excludes);
         for (List<CheckedFile> files = windows.next(); !files.isEmpty(); files = windows.next()) {
             check.checkMetadata(files);
+            examination.add(files);
             save(progressAfter(files, files));
         }
         Path _ = openShare();
+        Doubts doubts = examination.conclude(excludes, jobs.offsite.apply(request.bucket()).selectsByReads());
         List<String> notices = describePlan(share);
-        if (seesAll) {
-            // A mistyped pattern would let files go that the operator means to keep.
-            excludes.unmatched().forEach(notice -> notices.add(notice.text()));
+        if (request.listOnly()) {
+            doubts.findings().values().stream().filter(finding -> !finding.isEmpty())
+                    .forEach(finding -> notices.add("Before you delete files, note that " + finding.replaceFirst("\\.?$", ".")));
+        } else if (jobs.access().mayWrite(request.folder())) {
+            doubts = examination.probe(doubts, root);
         }
         FreeProgress planned = progress().with(Total.PLANNED, progress().tally().get(Outcome.SAFE))
-                .with(Total.LEFT_OVER, request.listOnly() ? Amount.NONE : countLeftovers(share)).withNotices(notices);
+                .with(Total.LEFT_OVER, request.listOnly() ? Amount.NONE : countLeftovers(share)).withNotices(notices)
+                .withDoubts(doubts);
         run.checkpoint(job -> job.with(planned).withState(JobState.READY));
     }
 
     private List<String> describePlan(Share share) throws ObjectStoreException {
         List<String> notices = new ArrayList<>();
-        if (share.isLocal() && !share.service().seesAllAttributes()) {
-            notices.add(
-                    "The service lacks CAP_SYS_ADMIN, so it cannot see extended attributes named trusted.*."
-                            + " They are lost with any file that has them.");
-        }
         if (!share.isLocal()) {
             notices.add("On " + share.fileSystem() + ", open files cannot be seen. A file that is written during the"
-                    + " grace period returns to its folder. The server's snapshots hold the space until they expire."
-                    + " Files get their owners back only if the server lets the service set them.");
+                    + " grace period returns to its folder. The server's snapshots hold the space until they expire.");
         }
         if (jobs.store.versioning(owner, request.bucket()) != Versioning.ENABLED) {
             notices.add((request.listOnly()

@@ -23,6 +23,12 @@ public interface OffsiteCopies {
     /** Returns whether the object is in an archive class, and has no restored copy that could be read back. */
     boolean needsRestore(ObjectStat object) throws ObjectStoreException;
 
+    /** Returns whether the bucket's policies choose files by their times, which then have to show that a file is cold. */
+    boolean selectsByTime() throws ObjectStoreException;
+
+    /** Returns whether they choose files by their access times. */
+    boolean selectsByReads() throws ObjectStoreException;
+
     /** Names the rules that can delete objects of the bucket at any time. */
     List<String> listExpiryRules() throws ObjectStoreException;
 }

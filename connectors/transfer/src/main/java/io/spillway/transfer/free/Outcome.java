@@ -19,7 +19,9 @@ public enum Outcome {
     DAMAGED("missing or damaged in the target; audit the target, and offload them again"),
     FAILED("unreadable, or beyond the permissions of the service"),
     STRANDED("left in " + ShareNames.QUARANTINE + ", because their name is taken or their folder has changed; they may"
-            + " hold the only copy of a change, so move them out by hand");
+            + " hold the only copy of a change, so move them out by hand"),
+    RECENTLY_ARRIVED("new on the share, whatever their times say; --idle 0s frees them too"),
+    PART_OF_DOCUMENT("parts of a repository, a package or a set of files, which stays whole");
 
     private final String description;
 

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.spillway.transfer.ShareNames;
@@ -46,8 +47,7 @@ public final class Quarantine implements Closeable {
         Descriptor jobs = share.createFolder(ShareNames.QUARANTINE);
         try {
             if (!isPrivate(jobs)) {
-                throw new IOException(ShareNames.QUARANTINE + " must belong to the user of the service and have the"
-                        + " mode 700; mount an SMB share with dir_mode=0700");
+                throw new IOException(ShareNames.QUARANTINE + " must belong to the user of the service, and have the mode 700");
             }
             return new Quarantine(share.openFolder(""), jobs);
         } catch (IOException e) {
@@ -72,6 +72,10 @@ public final class Quarantine implements Closeable {
         } finally {
             Files.delete(probe);
         }
+    }
+
+    Path folder() {
+        return jobs.handle();
     }
 
     /** Lists the jobs that have a folder here, newest first. */
@@ -194,8 +198,9 @@ public final class Quarantine implements Closeable {
         }
     }
 
-    /** Returns the first files that the note of a folder, given relative to the root, lists and that are not back. */
-    public static List<FreedFile> findMissing(Path root, String folder, int limit) throws IOException {
+    /** Returns the first wanted files that the note of a folder, given relative to the root, lists and that are not back. */
+    public static List<FreedFile> findMissing(Path root, String folder, int limit, Predicate<String> isWanted)
+            throws IOException {
         try (Descriptor share = Descriptor.openRoot(root); Descriptor opened = share.openFolder(folder)) {
             // An operator may have removed the empty quarantine.
             FileStatus owned = share.has(ShareNames.QUARANTINE)
@@ -205,7 +210,7 @@ public final class Quarantine implements Closeable {
             if (note.lacksHeading() && !hasJobIn(root, folder)) {
                 throw new IOException("the note was emptied");
             }
-            return note.findMissing(limit);
+            return note.findMissing(limit, isWanted);
         } catch (NoSuchFileException _) {
             return List.of();
         }
@@ -271,7 +276,7 @@ public final class Quarantine implements Closeable {
         deleteIfEmpty(jobs.child(job));
     }
 
-    private static void deleteIfEmpty(Path folder) throws IOException {
+    static void deleteIfEmpty(Path folder) throws IOException {
         try {
             Files.deleteIfExists(folder);
         } catch (DirectoryNotEmptyException _) {

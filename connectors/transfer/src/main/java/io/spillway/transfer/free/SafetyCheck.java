@@ -1,6 +1,9 @@
 package io.spillway.transfer.free;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -28,7 +31,7 @@ import io.spillway.transfer.free.FreeProgress.Phase;
  * @param tree the root of the share, or the job's folder in the quarantine
  */
 record SafetyCheck(FreeJob job, Share share, Descriptor tree, BatchReads reads, OffsiteCopies offsite,
-        InstantSource clock, Throttle throttle) {
+        InstantSource clock, Throttle throttle, Documents documents) {
     /** An operator who frees a share does not expect a rule to delete the last copy this soon. */
     static final Duration EXPIRY_HORIZON = Duration.ofDays(90);
     /** Files of a pack are read up to this long before or after their objects get their version IDs. */
@@ -37,12 +40,19 @@ record SafetyCheck(FreeJob job, Share share, Descriptor tree, BatchReads reads, 
     /** Makes the checks that read no contents and call no target. */
     void checkMetadata(List<CheckedFile> files) throws ObjectStoreException {
         findObjects(CheckedFile.stillSafe(files));
+        for (CheckedFile file : CheckedFile.stillSafe(files)) {
+            documents.findDocumentOf(file.name()).ifPresent(what -> file.keepOnShare(Outcome.PART_OF_DOCUMENT, what));
+        }
+        boolean keepsArrivals = !isInQuarantine() && !job.request().idle().isZero() && offsite.selectsByTime();
         CheckedFile.safeByFolder(files).forEach((name, members) -> {
             try (Descriptor folder = tree.openFolder(name)) {
                 if (folder.status().device() != tree.status().device()) {
                     members.forEach(file -> file.keepOnShare(Outcome.OTHER_FILE_SYSTEM, ""));
                 }
                 members.forEach(file -> checkAttributes(file, folder));
+                if (keepsArrivals) {
+                    CheckedFile.stillSafe(members).forEach(file -> checkArrival(file, folder));
+                }
             } catch (IOException e) {
                 members.forEach(file -> file.keepOnShare(e));
             }
@@ -131,6 +141,26 @@ record SafetyCheck(FreeJob job, Share share, Descriptor tree, BatchReads reads, 
                     file.keepOnShare(Outcome.RECENTLY_READ,
                             file.status().accessed().truncatedTo(ChronoUnit.SECONDS).toString());
                 }
+            }
+        } catch (IOException e) {
+            file.keepOnShare(e);
+        }
+    }
+
+    /** An archive or a copy brings its own times of modification and access, but no program can set the change time. */
+    private void checkArrival(CheckedFile file, Descriptor folder) {
+        Instant copied = file.object().version().writtenAt();
+        Instant arrived = file.status().changed();
+        try {
+            if (arrived.isAfter(copied)) {
+                // A return from the quarantine changes it too. Java gives the modification time for a missing birth time.
+                Instant born = Files.readAttributes(folder.child(file.fileName()), BasicFileAttributes.class,
+                        LinkOption.NOFOLLOW_LINKS).creationTime().toInstant();
+                arrived = born.isAfter(file.status().modified()) ? born : copied;
+            }
+            if (arrived.isAfter(job.begun().minus(job.request().idle()))) {
+                file.keepOnShare(Outcome.RECENTLY_ARRIVED,
+                        "arrived, moved or changed at " + arrived.truncatedTo(ChronoUnit.SECONDS));
             }
         } catch (IOException e) {
             file.keepOnShare(e);

@@ -19,6 +19,10 @@ record Share(Path root, String fileSystem, Privileges service) {
         return LOCAL.contains(fileSystem);
     }
 
+    boolean isSmbMount() {
+        return Set.of("cifs", "smb3", "smbfs").contains(fileSystem);
+    }
+
     /** Returns false where writers cannot be seen. There, the grace period gives them time to show by their writes. */
     boolean hasWriter(Descriptor folder, String name) throws IOException {
         // Opening the file also makes an NFS client fetch its attributes again.

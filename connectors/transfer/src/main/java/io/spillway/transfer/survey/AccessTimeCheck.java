@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Optional;
 
 import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.ReadEvidence;
 
 /** Looks for signs that a share's access times do not show what people use. It is not thread-safe. */
 final class AccessTimeCheck {
@@ -23,17 +24,18 @@ final class AccessTimeCheck {
     /** Counts the old files by the days since their last read, as far back as the longest threshold. */
     private final long[] readsByDaysAgo = new long[ShareSurvey.THRESHOLD_DAYS.getLast() + 1];
     private long oldFiles;
-    private boolean sawRead;
+    private final ReadEvidence evidence;
 
     AccessTimeCheck(Instant now) {
         this.now = now.getEpochSecond();
+        this.evidence = new ReadEvidence(now);
     }
 
     void add(FileStatus file) {
         long read = file.accessed().getEpochSecond();
         long written = file.modified().getEpochSecond();
         boolean wasRead = read > written + SETTLING_SECONDS;
-        sawRead |= wasRead;
+        evidence.add(file);
         if (now - written > OLD_DAYS * DAY_SECONDS) {
             oldFiles++;
             long daysAgo = Math.max(0, now - read) / DAY_SECONDS;
@@ -52,13 +54,6 @@ final class AccessTimeCheck {
                         + " Survey again, ignoring access times.");
             }
         }
-        // The server of a remote share keeps the times, whatever the client's options say.
-        if (share.mountOptions().contains("noatime") && !share.isRemote()) {
-            return Optional.of("the file system is mounted with noatime, so files that are still read look cold.");
-        }
-        return sawRead
-                ? Optional.empty()
-                : Optional.of("no file was read after its last change. If the server does not record reads, files"
-                        + " that are still read look cold.");
+        return share.findDisabledAccessTimes().or(evidence::findDoubt);
     }
 }

@@ -224,7 +224,7 @@ final class ParallelWalk<S> {
         if (entry.status().type() != FileStatus.FOLDER) {
             return entry.status().type() == FileStatus.FILE ? Optional.empty() : Optional.of(Omission.NOT_A_FILE);
         }
-        if (ShareNames.isSnapshotFolder(segment)) {
+        if (ShareNames.isSnapshotOrRecycleBin(segment)) {
             return Optional.of(Omission.SNAPSHOT_FOLDER);
         }
         return ownFolders.contains(entry.name()) ? Optional.of(Omission.EXCLUDED) : Optional.empty();

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -36,6 +37,12 @@ public record Share(Path root, List<String> excludes, Set<Path> ownFolders, Stri
                         && (mount.get(1).equals("/") || escaped.startsWith(mount.get(1) + "/")))
                 .reduce(List.of("", "", "", ""),
                         (best, next) -> next.get(1).length() < best.get(1).length() ? best : next);
+    }
+
+    /** The server of a remote share keeps the times, whatever the client's options say. */
+    public Optional<String> findDisabledAccessTimes() {
+        return Optional.of("the file system is mounted with noatime, so files that are still read look cold.")
+                .filter(_ -> mountOptions.contains("noatime") && !isRemote());
     }
 
     boolean isRemote() {

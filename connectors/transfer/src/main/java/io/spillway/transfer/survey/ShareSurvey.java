@@ -119,7 +119,7 @@ public final class ShareSurvey {
         if (total.files() == 0 && errors.isEmpty()) {
             throw new Refused(FileNames.text(share.root()) + " has no files to survey; is the share mounted?");
         }
-        noteOmission(Omission.SNAPSHOT_FOLDER, "Snapshot folders");
+        noteOmission(Omission.SNAPSHOT_FOLDER, "Snapshot folders and recycle bins");
         noteOmission(Omission.EXCLUDED, "Excluded files and folders");
         noteOmission(Omission.NOT_A_FILE, "Symbolic links and special files");
         noteOmission(Omission.LONG_NAME, "Files and folders with paths too long for a key");

@@ -1,6 +1,7 @@
 package io.spillway.transfer.free;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.lang.foreign.Arena;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
@@ -15,6 +16,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -25,6 +27,8 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.transition.CopyProof;
+import io.spillway.cluster.api.verdict.ShareClaims;
+import io.spillway.transfer.Excludes;
 import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.TransferRequest;
@@ -159,7 +163,7 @@ class QuarantineTest {
         moveIn();
         Path note = root.resolve("a/" + ShareNames.NOTE);
         Files.writeString(note, Files.readString(note).replace("bytes)", "bytes) needed by Monday"));
-        assertThat(Quarantine.findMissing(root, "a/", 10)).extracting(FreedFile::name).containsExactly("file");
+        assertThat(Quarantine.findMissing(root, "a/", 10, _ -> true)).extracting(FreedFile::name).containsExactly("file");
     }
 
     /** Frees the file for good, ends the job and returns the note. */
@@ -180,7 +184,7 @@ class QuarantineTest {
         Path note = free();
         Files.writeString(note, Files.readString(note).replace("  - ", "- "));
         quarantine.removeOutdatedNote("a/");
-        assertThat(Quarantine.findMissing(root, "a/", 10)).extracting(FreedFile::name).containsExactly("file");
+        assertThat(Quarantine.findMissing(root, "a/", 10, _ -> true)).extracting(FreedFile::name).containsExactly("file");
     }
 
     @ParameterizedTest
@@ -190,7 +194,7 @@ class QuarantineTest {
         cutBefore(rest, note);
         quarantine.removeOutdatedNote("a/");
         assertThat(note).exists();
-        assertThatThrownBy(() -> Quarantine.findMissing(root, "a/", 10)).hasMessageContaining("the note");
+        assertThatThrownBy(() -> Quarantine.findMissing(root, "a/", 10, _ -> true)).hasMessageContaining("the note");
     }
 
     @ParameterizedTest
@@ -198,13 +202,13 @@ class QuarantineTest {
     void aNoteThatAKillCutHindersNeitherPutBackNorCancelNorResume(String rest) throws IOException {
         Path note = root.resolve("a/" + ShareNames.NOTE);
         killDuringAppend(rest, note);
-        assertThat(Quarantine.findMissing(root, "a/", 10)).isEmpty();
+        assertThat(Quarantine.findMissing(root, "a/", 10, _ -> true)).isEmpty();
         quarantine.removeNotesAndEmptyFolders("job");
         assertThat(note).doesNotExist();
 
         killDuringAppend(rest, note);
         free();
-        assertThat(Quarantine.findMissing(root, "a/", 10)).extracting(FreedFile::name).containsExactly("file");
+        assertThat(Quarantine.findMissing(root, "a/", 10, _ -> true)).extracting(FreedFile::name).containsExactly("file");
     }
 
     /** The entries after the cut are lost, even if the file of the cut entry is back. */
@@ -219,7 +223,7 @@ class QuarantineTest {
         quarantine.removeOutdatedNote("a/");
 
         assertThat(note).exists();
-        assertThatThrownBy(() -> Quarantine.findMissing(root, "a/", 10)).hasMessageContaining("cut short");
+        assertThatThrownBy(() -> Quarantine.findMissing(root, "a/", 10, _ -> true)).hasMessageContaining("cut short");
     }
 
     private void killDuringAppend(String rest, Path note) throws IOException {
@@ -232,7 +236,7 @@ class QuarantineTest {
     void theAdviceForANoteWithOtherLineEndsIsToRepairIt() throws IOException {
         Path note = free();
         Files.writeString(note, Files.readString(note).replace("\n", "\r\n"));
-        assertThatThrownBy(() -> Quarantine.findMissing(root, "a/", 10))
+        assertThatThrownBy(() -> Quarantine.findMissing(root, "a/", 10, _ -> true))
                 .hasMessageMatching(".*repair.*rename it only if.*");
     }
 
@@ -311,5 +315,54 @@ class QuarantineTest {
                 .withGraceEnd(Instant.EPOCH).withNotices(List.of("50% + more"))
                 .with(FreeProgress.Total.DELETED, new Tally.Amount(1, 2)));
         assertThat(FreeJobCodec.CODEC.decode("job", FreeJobCodec.CODEC.encode(running))).isEqualTo(running);
+    }
+
+    @Test
+    void aLineOfAnyLengthInANoteIsRefusedWithoutReadingIt() throws IOException {
+        moveIn();
+        try (var note = new RandomAccessFile(root.resolve("a/" + ShareNames.NOTE).toFile(), "rw")) {
+            note.setLength(8L << 30);
+        }
+
+        assertThatThrownBy(() -> Quarantine.findMissing(root, "a/", 10, _ -> true)).hasMessageContaining("edited");
+    }
+
+    @Test
+    void filesThatAreNotWantedDoNotUseUpTheLimitOfANote() throws IOException {
+        var last = new CheckedFile("a/last", FileStatus.of(Files.writeString(root.resolve("a/last"), "old")));
+        quarantine.moveIn(job, "a/", List.of(file, last), share, Instant.EPOCH);
+
+        assertThat(Quarantine.findMissing(root, "a/", 1, "last"::equals)).extracting(FreedFile::name)
+                .containsExactly("last");
+    }
+
+    @Test
+    void aProbeNamesWhatTheFileSystemRefusesAndLeavesNothing() throws IOException {
+        var probe = new ShareProbe();
+        probe.sample(file.status(), Map.of());
+        assertThat(probe.findLosses(quarantine.folder())).isEmpty();
+
+        probe.sample(file.status(), Map.of(FileAcls.NFS4, FileAcls.NFS4_OWNER_ONLY, "unknown.name", "AA=="));
+        assertThat(probe.findLosses(quarantine.folder())).containsExactly("ACLs", "the extended attribute unknown.name");
+        assertThat(root.resolve(ShareNames.QUARANTINE)).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cifs", "smb3"})
+    void aKernelMountOfSmbIsNotFreed(String type) {
+        assertThatThrownBy(() -> new ShareExamination(job.request(), new Share(root, type, share.service()), Instant.EPOCH))
+                .hasMessageContaining("SMB mount");
+    }
+
+    @Test
+    void aServerThatShowsNoReadsIsDoubtedIfThePolicyDependsOnThem() throws Exception {
+        var examination = new ShareExamination(job.request(), new Share(root, "nfs4", share.service()), Instant.now());
+        file.keepOnShare(Outcome.NOT_OFFLOADED, "");
+        examination.add(List.of(file));
+
+        var none = new Excludes(List.of());
+        assertThat(examination.conclude(none, true).assess(Instant.now()).unmet()).contains(ShareClaims.READS_RECORDED);
+        assertThat(examination.conclude(none, false).assess(Instant.now()).unmet()).as("there was no probe")
+                .containsExactly(ShareClaims.ATTRIBUTES_RESTORABLE);
     }
 }

@@ -171,6 +171,8 @@ class ShareSurveyTest {
     void accessTimesAreDoubtedWithoutReadsUnderNoatimeAndAfterAScan() throws Exception {
         file("never read", 1, 400, 400);
         assertThat(survey().findAccessTimeProblem().orElseThrow()).startsWith("no file was read");
+        file("copied today, with its modification time", 1, 400, 0);
+        assertThat(survey().findAccessTimeProblem().orElseThrow()).startsWith("no file was read");
 
         for (int i = 0; i < 30; i++) {
             file("f" + i, 1, 400, 10 * i);
@@ -182,7 +184,7 @@ class ShareSurveyTest {
         for (int i = 0; i < 30; i++) {
             file("f" + i, 1, 400, 20 + i % 3);
         }
-        assertThat(survey().findAccessTimeProblem().orElseThrow()).startsWith("96% of the files");
+        assertThat(survey().findAccessTimeProblem().orElseThrow()).startsWith("93% of the files");
     }
 
     @Test

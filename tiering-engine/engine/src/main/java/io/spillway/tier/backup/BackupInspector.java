@@ -82,7 +82,7 @@ record BackupInspector(BackupMaker maker, ClusterId cluster) {
                     return false;
                 }
             }
-            return !chain.isEmpty();
+            return !chain.isEmpty() && chain.stream().noneMatch(StoredBackups.Entry::archived);
         } catch (CloudException.Corrupt | CloudException.NotFound | CloudException.PreconditionFailed
                 | CloudException.Archived _) {
             return false;

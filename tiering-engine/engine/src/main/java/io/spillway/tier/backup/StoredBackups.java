@@ -56,11 +56,16 @@ public record StoredBackups(List<Entry> all) {
         }
     }
 
-    public record Entry(BackupName name, ExactRef ref, long length) {
+    /** @param archived whether the listing shows a class from which a restore cannot read */
+    public record Entry(BackupName name, ExactRef ref, long length, boolean archived) {
+        public Entry(BackupName name, ExactRef ref, long length) {
+            this(name, ref, length, false);
+        }
+
         /** Ignores delete markers: where versions are kept, a backup that somebody else removed is still there. */
         public static Optional<Entry> of(Listing.Item item) {
             return item instanceof Listing.Stored stored
-                    ? BackupName.of(stored.key()).map(name -> new Entry(name, stored.ref(), stored.length()))
+                    ? BackupName.of(stored.key()).map(name -> new Entry(name, stored.ref(), stored.length(), stored.archived()))
                     : Optional.empty();
         }
 

@@ -20,6 +20,8 @@ import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.tier.audit.AuditReport;
+import io.spillway.tier.backup.BackupKeys;
+import io.spillway.tier.backup.StoredBackups;
 import io.spillway.tier.evidence.LostVersions;
 import io.spillway.tier.evidence.RecoveryClaims;
 import io.spillway.tier.node.TestNode;
@@ -165,6 +167,19 @@ class EvidenceTest extends ProtectedScenario {
         node.engine().auditor().runDueAudits();
         assertThat(claim().withdrawn()).isEmpty();
         assertThat(claim().lostKeys()).containsExactly("raw-2026/k");
+    }
+
+    @Test
+    void theHourlyCheckReplacesABackupThatALifecycleRuleHasArchived() throws Exception {
+        putProtected();
+        String backups = BackupKeys.folder(TestNode.CLUSTER, bucket);
+        StoredBackups.list(node.cloud(), backups).all().forEach(backup -> archivedKeys.add(backup.ref().key()));
+
+        node.engine().checkBackups();
+
+        StoredBackups stored = StoredBackups.list(node.cloud(), backups);
+        assertThat(stored.chain(stored.newest().orElseThrow().name())).isNotEmpty()
+                .noneMatch(backup -> archivedKeys.contains(backup.ref().key()));
     }
 
     @Test

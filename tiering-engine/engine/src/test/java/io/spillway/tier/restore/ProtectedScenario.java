@@ -11,12 +11,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
+import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudStore;
+import io.spillway.cloud.api.Listing;
 import io.spillway.cloud.api.owner.Owner;
 import io.spillway.cloud.api.owner.TargetOwnership;
 import io.spillway.cluster.api.change.ContainerRef;
@@ -54,6 +58,8 @@ abstract class ProtectedScenario extends RestoreScenario {
     final AtomicInteger requests = new AtomicInteger();
     TestNode node;
     ContainerRef bucket;
+    /** Listings show these objects in an archive class. */
+    final Set<CloudKey> archivedKeys = ConcurrentHashMap.newKeySet();
     private long version;
 
     @Override
@@ -65,12 +71,21 @@ abstract class ProtectedScenario extends RestoreScenario {
         return opened;
     }
 
+    private Listing markArchived(Listing listing) {
+        return new Listing(listing.items().stream()
+                .map(item -> item instanceof Listing.Stored stored && archivedKeys.contains(stored.key())
+                        ? new Listing.Stored(stored.ref(), stored.length(), stored.modified(), true)
+                        : item)
+                .toList(), listing.next());
+    }
+
     private CloudStore counted(CloudStore store) {
         return (CloudStore) Proxy.newProxyInstance(CloudStore.class.getClassLoader(), new Class<?>[]{CloudStore.class},
                 (_, method, arguments) -> {
                     requests.addAndGet(arguments == null ? 0 : 1);
                     try {
-                        return method.invoke(store, arguments);
+                        Object answer = method.invoke(store, arguments);
+                        return answer instanceof Listing listing ? markArchived(listing) : answer;
                     } catch (InvocationTargetException e) {
                         throw e.getCause();
                     }

@@ -1,0 +1,20 @@
+package io.spillway.cluster.api.verdict;
+
+/** What the plan to free a share claims. No file moves unless it holds. */
+public final class ShareClaims {
+    public static final Check EXCLUDES_MATCH = Check.of("unmatched-excludes", "every exclude pattern matches something",
+            Check.Kind.ACCEPTABLE);
+    public static final Check READS_RECORDED = Check.of("access-times",
+            "the share records reads, or the selection does not depend on them", Check.Kind.ACCEPTABLE);
+    public static final Check ATTRIBUTES_VISIBLE = Check.of("hidden-attributes",
+            "the service sees all extended attributes of a local file system", Check.Kind.ACCEPTABLE);
+    public static final Check ATTRIBUTES_RESTORABLE = Check.of("unrestorable-attributes",
+            "a probe file takes the owners, modes, times, ACLs and extended attributes of the files",
+            Check.Kind.ACCEPTABLE);
+
+    public static final Claim READY_TO_FREE = Claim.of("ready-to-free", "the share can be freed",
+            "the share is not ready to be freed", EXCLUDES_MATCH, READS_RECORDED, ATTRIBUTES_VISIBLE,
+            ATTRIBUTES_RESTORABLE);
+
+    private ShareClaims() {}
+}
