@@ -1,5 +1,6 @@
 package io.spillway.membership;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,7 @@ public final class PendingReads {
     private static final String ROUTE = "/store-reads";
     /** A node stores its largest backlog in seconds, but may have to wait for elections. */
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(15);
     private static final Logger LOG = LoggerFactory.getLogger(PendingReads.class);
 
     private final ClusterMembership membership;
@@ -46,7 +47,7 @@ public final class PendingReads {
                 byte[] _ = routes.callWhileReachable(node, ROUTE, new byte[0], TIMEOUT);
             } catch (IOException _) {
                 // An overloaded node misses its heartbeats, but still has its reads. A dead one refuses this at once.
-                byte[] _ = routes.call(node, ROUTE, new byte[0], PATIENCE);
+                byte[] _ = routes.call(node, ROUTE, new byte[0], RETRY_TIMEOUT);
             }
             return node;
         }));
