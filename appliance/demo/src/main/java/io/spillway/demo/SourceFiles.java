@@ -136,7 +136,8 @@ record SourceFiles(List<SourceFile> files, Map<Reason, Integer> leftOut, boolean
 
         private void visitEntry(Path entry, String key) {
             String name = entry.getFileName().toString();
-            if (name.startsWith(".") || ShareNames.isSnapshotOrRecycleBin(name) || ShareNames.isWrittenBySpillway(name)) {
+            if (name.startsWith(".") || ShareNames.isSnapshotOrRecycleBin(name)
+                    || ShareNames.isWrittenBySpillway(name)) {
                 countSkipped(Reason.HIDDEN);
             } else if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
                 if (name.equals(BUILD_FOLDER)) {

@@ -111,7 +111,8 @@ final class FreeSourceCommand extends ConsoleCommand implements Callable<Integer
         try (var watch = new TransferWatch(appliance, err())) {
             FreeJobAnswer created = watch.call(FreeCalls.plan(request));
             if (created.state() == WorkState.PLANNING) {
-                FreeJobAnswer planned = await(watch, created, job -> job.state() != WorkState.PLANNING, Optional.empty());
+                FreeJobAnswer planned = await(watch, created, job -> job.state() != WorkState.PLANNING,
+                        Optional.empty());
                 if (planned.ended()) {
                     throw new RefusedException(Objects.requireNonNullElse(planned.problem(), "the plan was cancelled"));
                 }

@@ -38,7 +38,8 @@ final class OffloadCommand extends ConsoleCommand implements Callable<Integer> {
             description = "Repeat the offload at this interval, such as 7d; see \"spillway bucket source list\".")
     private Optional<String> every = Optional.empty();
 
-    @Option(names = "--include-snapshots", description = "Also enter snapshot folders and recycle bins, such as .snapshot and #recycle.")
+    @Option(names = "--include-snapshots",
+            description = "Also enter snapshot folders and recycle bins, such as .snapshot and #recycle.")
     private boolean includeSnapshots;
 
     @Mixin

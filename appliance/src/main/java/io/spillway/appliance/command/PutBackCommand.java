@@ -31,7 +31,8 @@ final class PutBackCommand extends ConsoleCommand implements Callable<Integer> {
             description = "A file or folder, relative to DIR (default: all).")
     private String path = "";
 
-    @Option(names = "--elsewhere", description = "Allow a DIR other than the recorded share, as after the share has moved.")
+    @Option(names = "--elsewhere",
+            description = "Allow a DIR other than the recorded share, as after the share has moved.")
     private boolean elsewhere;
 
     @Mixin

@@ -214,7 +214,8 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
             RestoreAnswer result = toAnswer(restored, assessment, from.branchNotes(),
                     Duration.ofNanos(System.nanoTime() - begun).minus(restored.packs().readingTime()).toSeconds() + 1);
             // Starting the JSON mapper takes a tenth of a second, by which the first read would be later.
-            answer.print(answer.json() ? AdminClient.write(result) : "", () -> formatSummary(result, node.data(), moved));
+            answer.print(answer.json() ? AdminClient.write(result) : "",
+                    () -> formatSummary(result, node.data(), moved));
             return answer.conclude(assessment);
         }
     }

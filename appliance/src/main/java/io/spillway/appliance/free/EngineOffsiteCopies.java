@@ -149,7 +149,8 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
     @Override
     public boolean selectsByTime() throws ObjectStoreException {
         String account = findBucket().account().value();
-        return selectsByReads() || policies().anyMatch(policy -> !policy.timeConditions(account, name.value()).isEmpty());
+        return selectsByReads()
+                || policies().anyMatch(policy -> !policy.timeConditions(account, name.value()).isEmpty());
     }
 
     @Override

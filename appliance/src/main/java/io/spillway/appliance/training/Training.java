@@ -113,8 +113,10 @@ public final class Training {
         List<Object> place = List.of("--type", "s3", "--bucket", BUCKET, "--prefix", "far/", "--endpoint", s3,
                 "--credentials", data.resolve("credentials"));
         List<Object> appliance = List.of("--data", data);
-        TrainingCommands.run(List.of("backup", "export", "share/folder-1", work.resolve("from-backup"), "--from", "cold",
-                "--type", "directory", "--path", work.resolve("cold"), "--recovery-key", work.resolve("recovery-key")),
+        TrainingCommands.run(
+                List.of("backup", "export", "share/folder-1", work.resolve("from-backup"), "--from", "cold",
+                        "--type", "directory", "--path", work.resolve("cold"), "--recovery-key",
+                        work.resolve("recovery-key")),
                 List.of("--scratch", work));
         TrainingCommands.run(List.of("target", "add", "far", "--data", data), place);
         TrainingCommands.run(List.of("backup", "create", "--to", "far"), appliance);

@@ -47,7 +47,8 @@ record RecordedShares(ContainerName bucket, List<Origin> origins, List<String> f
                 .map(request -> new Origin(request.folder().path(), request.prefix()))).distinct().toList();
         return new RecordedShares(bucket, origins,
                 freeJobs.freed().list().stream().filter(row -> row.bucket().equals(bucket)).map(FreedSpace.Row::folder)
-                        .filter(folder -> origins.stream().noneMatch(origin -> (folder + "/").startsWith(origin.folder + "/")))
+                        .filter(folder -> origins.stream()
+                                .noneMatch(origin -> (folder + "/").startsWith(origin.folder + "/")))
                         .toList());
     }
 

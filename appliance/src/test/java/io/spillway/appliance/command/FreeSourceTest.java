@@ -189,7 +189,8 @@ class FreeSourceTest {
         assertThat(listFiles(share)).containsExactlyInAnyOrder("early/one", "early/two", "single", "late/file");
         assertThat(call(FreeCalls.freedSpace())).noneMatch(freed -> freed.bucket().equals(bucket) && freed.bytes() > 0);
         offload();
-        assertThat(kept(free(ExitCode.DONE, "--grace", "0s", "--idle", "30d")).values()).hasSize(4).containsOnly("recently_read");
+        assertThat(kept(free(ExitCode.DONE, "--grace", "0s", "--idle", "30d")).values()).hasSize(4)
+                .containsOnly("recently_read");
     }
 
     @Test
@@ -239,8 +240,10 @@ class FreeSourceTest {
         assertThat(run("job", "resume", plan).err()).containsIgnoringWhitespaces("accept the loss unmatched-excludes");
         assertThat(listFiles(share)).hasSize(6);
 
-        assertThat(free(ExitCode.DONE, "--grace", "0s", "--exclude", "*.pts", "--accept", "unmatched-excludes").deleted()
-                .files()).isEqualTo(2);
+        assertThat(
+                free(ExitCode.DONE, "--grace", "0s", "--exclude", "*.pts", "--accept", "unmatched-excludes").deleted()
+                        .files())
+                .isEqualTo(2);
 
         Path other = Files.createDirectories(folder.resolve("shares/marketing/logos")).getParent();
         for (Path wrong : List.of(other, share.resolve("mail"))) {

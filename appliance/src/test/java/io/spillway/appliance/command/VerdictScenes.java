@@ -251,7 +251,8 @@ final class VerdictScenes {
                 offline("backup list", from + "safe-target", "absent " + from + "safe-target"),
                 offline("target extract", "--to @/extracted " + from + "safe-target",
                         "--to @/nothing " + from + "empty", "--to @/no-pack " + from + "safe-target absent"),
-                assessed("bucket free-source", "@/share share --rehearsal RECEIPT --grace 0s --accept hidden-attributes --yes --wait",
+                assessed("bucket free-source",
+                        "@/share share --rehearsal RECEIPT --grace 0s --accept hidden-attributes --yes --wait",
                         JobClaims.DONE,
                         "@/share share --rehearsal forged --grace 0s --yes --wait",
                         "@/empty share/none --rehearsal RECEIPT --grace 0s --yes --wait")

@@ -51,8 +51,8 @@ public final class Excludes {
     /** A notice for each pattern that has matched no name so far. */
     public List<Transfer.Notice> unmatched() {
         return unmatchedPatterns().stream().map(pattern -> new Transfer.Notice("The exclude pattern \"" + pattern
-                        + "\" matches nothing. Paths are relative to the source, and the wildcards are * and ?.",
-                        false))
+                + "\" matches nothing. Paths are relative to the source, and the wildcards are * and ?.",
+                false))
                 .toList();
     }
 
@@ -102,7 +102,8 @@ public final class Excludes {
             if (p < pattern.length() && pattern.charAt(p) == '*') {
                 star = p++;
                 resume = t;
-            } else if (p < pattern.length() && (pattern.charAt(p) == '?' || pattern.regionMatches(ignoringCase, p, text, t, 1))) {
+            } else if (p < pattern.length()
+                    && (pattern.charAt(p) == '?' || pattern.regionMatches(ignoringCase, p, text, t, 1))) {
                 p++;
                 t++;
             } else if (star >= 0) {

@@ -86,7 +86,9 @@ final class ShareActions {
         for (Site.Node node : on.primary.nodes) {
             CommandLine.of(node.data).done("node folder add --free", share.root);
         }
-        String id = ask("bucket free-source --yes --grace 2s --idle 0s --accept hidden-attributes,access-times --rehearsal", Restores.rehearse(on, target), share.root,
+        String id = ask(
+                "bucket free-source --yes --grace 2s --idle 0s --accept hidden-attributes,access-times --rehearsal",
+                Restores.rehearse(on, target), share.root,
                 location()).get("id").asText();
         int moved = 1 + on.random.nextInt(FILES / 2);
         awaitFiles(id, () -> share.countIn(share.root) <= FILES - moved);

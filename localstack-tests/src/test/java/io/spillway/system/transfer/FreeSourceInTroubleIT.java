@@ -125,7 +125,8 @@ class FreeSourceInTroubleIT {
         try (var _ = start(restored)) {
             awaitAlarm(restored);
             allowFreeing(restored);
-            job = restored.ask("bucket", "free-source", share, "archive", "--grace", "0s", "--idle", "0s", "--accept", "hidden-attributes", "--yes").get("id").asText();
+            job = restored.ask("bucket", "free-source", share, "archive", "--grace", "0s", "--idle", "0s", "--accept",
+                    "hidden-attributes", "--yes").get("id").asText();
             assertDeletesAndPutsBack(restored);
         }
     }
@@ -246,7 +247,8 @@ class FreeSourceInTroubleIT {
 
     private JsonNode free(String grace, Object... options) {
         return operator.ask(Stream.concat(Stream.of("bucket", "free-source", share, "archive", "--rehearsal", receipt,
-                "--idle", "0s", "--accept", "hidden-attributes", "--grace", grace, "--yes"), Stream.of(options)).toArray());
+                "--idle", "0s", "--accept", "hidden-attributes", "--grace", grace, "--yes"), Stream.of(options))
+                .toArray());
     }
 
     private void quarantine() {

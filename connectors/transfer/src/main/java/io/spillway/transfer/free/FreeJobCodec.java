@@ -46,7 +46,8 @@ final class FreeJobCodec {
         progress.doubts().accepted().forEach(loss -> lines.add(List.of("accepted", loss)));
         writeAmounts("target", progress.tally().targets(), lines);
         progress.tally().examples()
-                .forEach(file -> lines.add(List.of(labelOf("example", file.outcome()), file.outcome(), file.name(), file.detail())));
+                .forEach(file -> lines
+                        .add(List.of(labelOf("example", file.outcome()), file.outcome(), file.name(), file.detail())));
         return lines.stream().map(RowLayout.FREE_JOB.notation()::join).collect(Collectors.joining("\n"));
     }
 
@@ -79,13 +80,15 @@ final class FreeJobCodec {
                 new FreeProgress(Phase.valueOf(phase.get(1)), phase.get(2), tally,
                         lines.amounts("total", FreeProgress.Total::valueOf),
                         lines.values("grace-end").stream().map(Instant::parse).findFirst(), lines.values("notice"),
-                        new Doubts(lines.all("check").collect(Collectors.toMap(line -> line.get(1), line -> line.get(2))),
+                        new Doubts(
+                                lines.all("check").collect(Collectors.toMap(line -> line.get(1), line -> line.get(2))),
                                 Set.copyOf(lines.values("accepted")))));
     }
 
     private record Lines(List<List<String>> words) {
         Stream<List<String>> all(String label) {
-            return words.stream().filter(line -> line.getFirst().equals(label) || line.getFirst().equals(label + LEVEL_27_SUFFIX));
+            return words.stream()
+                    .filter(line -> line.getFirst().equals(label) || line.getFirst().equals(label + LEVEL_27_SUFFIX));
         }
 
         List<String> one(String label) {

@@ -116,7 +116,8 @@ public final class FreeJobs extends JobRunner<FreeJob> {
     }
 
     /** Accepts losses that a ready plan has named. */
-    public synchronized FreeJob accept(String id, List<String> losses) throws JobRefusedException, ObjectStoreException {
+    public synchronized FreeJob accept(String id, List<String> losses)
+            throws JobRefusedException, ObjectStoreException {
         List<String> known = ShareClaims.READY_TO_FREE.acceptableLosses();
         if (!known.containsAll(losses)) {
             throw new JobRefusedException("the losses that can be accepted here are " + String.join(", ", known));

@@ -63,7 +63,8 @@ public record FreeProgress(Phase phase, String cursor, FreeTally tally, Map<Tota
     }
 
     FreeProgress begin(Phase next) {
-        return new FreeProgress(next, "", next == Phase.VERIFY ? FreeTally.EMPTY : tally, totals, graceEnd, notices, doubts);
+        return new FreeProgress(next, "", next == Phase.VERIFY ? FreeTally.EMPTY : tally, totals, graceEnd, notices,
+                doubts);
     }
 
     FreeProgress advanceTo(String name, List<CheckedFile> counted) {

@@ -223,7 +223,8 @@ final class FreeRun {
         List<String> notices = describePlan(share);
         if (request.listOnly()) {
             doubts.findings().values().stream().filter(finding -> !finding.isEmpty())
-                    .forEach(finding -> notices.add("Before you delete files, note that " + finding.replaceFirst("\\.?$", ".")));
+                    .forEach(finding -> notices
+                            .add("Before you delete files, note that " + finding.replaceFirst("\\.?$", ".")));
         } else if (jobs.access().mayWrite(request.folder())) {
             doubts = examination.probe(doubts, root);
         }

@@ -47,7 +47,8 @@ public final class Quarantine implements Closeable {
         Descriptor jobs = share.createFolder(ShareNames.QUARANTINE);
         try {
             if (!isPrivate(jobs)) {
-                throw new IOException(ShareNames.QUARANTINE + " must belong to the user of the service, and have the mode 700");
+                throw new IOException(
+                        ShareNames.QUARANTINE + " must belong to the user of the service, and have the mode 700");
             }
             return new Quarantine(share.openFolder(""), jobs);
         } catch (IOException e) {

@@ -163,7 +163,8 @@ class QuarantineTest {
         moveIn();
         Path note = root.resolve("a/" + ShareNames.NOTE);
         Files.writeString(note, Files.readString(note).replace("bytes)", "bytes) needed by Monday"));
-        assertThat(Quarantine.findMissing(root, "a/", 10, _ -> true)).extracting(FreedFile::name).containsExactly("file");
+        assertThat(Quarantine.findMissing(root, "a/", 10, _ -> true)).extracting(FreedFile::name)
+                .containsExactly("file");
     }
 
     /** Frees the file for good, ends the job and returns the note. */
@@ -184,7 +185,8 @@ class QuarantineTest {
         Path note = free();
         Files.writeString(note, Files.readString(note).replace("  - ", "- "));
         quarantine.removeOutdatedNote("a/");
-        assertThat(Quarantine.findMissing(root, "a/", 10, _ -> true)).extracting(FreedFile::name).containsExactly("file");
+        assertThat(Quarantine.findMissing(root, "a/", 10, _ -> true)).extracting(FreedFile::name)
+                .containsExactly("file");
     }
 
     @ParameterizedTest
@@ -208,7 +210,8 @@ class QuarantineTest {
 
         killDuringAppend(rest, note);
         free();
-        assertThat(Quarantine.findMissing(root, "a/", 10, _ -> true)).extracting(FreedFile::name).containsExactly("file");
+        assertThat(Quarantine.findMissing(root, "a/", 10, _ -> true)).extracting(FreedFile::name)
+                .containsExactly("file");
     }
 
     /** The entries after the cut are lost, even if the file of the cut entry is back. */
@@ -343,14 +346,16 @@ class QuarantineTest {
         assertThat(probe.findLosses(quarantine.folder())).isEmpty();
 
         probe.sample(file.status(), Map.of(FileAcls.NFS4, FileAcls.NFS4_OWNER_ONLY, "unknown.name", "AA=="));
-        assertThat(probe.findLosses(quarantine.folder())).containsExactly("ACLs", "the extended attribute unknown.name");
+        assertThat(probe.findLosses(quarantine.folder())).containsExactly("ACLs",
+                "the extended attribute unknown.name");
         assertThat(root.resolve(ShareNames.QUARANTINE)).isEmptyDirectory();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"cifs", "smb3"})
     void aKernelMountOfSmbIsNotFreed(String type) {
-        assertThatThrownBy(() -> new ShareExamination(job.request(), new Share(root, type, share.service()), Instant.EPOCH))
+        assertThatThrownBy(
+                () -> new ShareExamination(job.request(), new Share(root, type, share.service()), Instant.EPOCH))
                 .hasMessageContaining("SMB mount");
     }
 

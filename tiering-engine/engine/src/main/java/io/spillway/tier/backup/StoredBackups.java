@@ -65,7 +65,8 @@ public record StoredBackups(List<Entry> all) {
         /** Ignores delete markers: where versions are kept, a backup that somebody else removed is still there. */
         public static Optional<Entry> of(Listing.Item item) {
             return item instanceof Listing.Stored stored
-                    ? BackupName.of(stored.key()).map(name -> new Entry(name, stored.ref(), stored.length(), stored.archived()))
+                    ? BackupName.of(stored.key())
+                            .map(name -> new Entry(name, stored.ref(), stored.length(), stored.archived()))
                     : Optional.empty();
         }
 

@@ -178,7 +178,7 @@ class EvidenceTest extends ProtectedScenario {
         node.engine().checkBackups();
 
         StoredBackups stored = StoredBackups.list(node.cloud(), backups);
-        assertThat(stored.chain(stored.newest().orElseThrow().name())).isNotEmpty()
+        assertThat(stored.chain(stored.all().getFirst().name())).isNotEmpty()
                 .noneMatch(backup -> archivedKeys.contains(backup.ref().key()));
     }
 
