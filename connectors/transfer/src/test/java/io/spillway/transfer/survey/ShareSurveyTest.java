@@ -107,7 +107,7 @@ class ShareSurveyTest {
         ShareSurvey survey = survey();
 
         assertThat(survey.total().files()).isOne();
-        assertThat(survey.notes()).containsExactly("Snapshot folders were left out: 2.",
+        assertThat(survey.notes()).containsExactly("Snapshot folders and recycle bins were left out: 2.",
                 "Excluded files and folders were left out: 2.", "Symbolic links and special files were left out: 1.",
                 "Files and folders with paths too long for a key were left out: 1.");
     }
@@ -171,7 +171,8 @@ class ShareSurveyTest {
     void accessTimesAreDoubtedWithoutReadsUnderNoatimeAndAfterAScan() throws Exception {
         file("never read", 1, 400, 400);
         assertThat(survey().findAccessTimeProblem().orElseThrow()).startsWith("no file was read");
-        file("copied today, with its modification time", 1, 400, 0);
+        Files.setAttribute(file("copied just now, with its modification time", 1, 400, 0), "lastAccessTime",
+                FileTime.from(Instant.now()));
         assertThat(survey().findAccessTimeProblem().orElseThrow()).startsWith("no file was read");
 
         for (int i = 0; i < 30; i++) {
