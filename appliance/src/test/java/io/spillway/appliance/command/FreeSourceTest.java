@@ -83,6 +83,8 @@ class FreeSourceTest {
         saveRecoveryKey(succeed("target", "add", "cold", "--type", "directory", "--path", folder.resolve("cold"),
                 "--encryption", "on"));
         succeed("node", "folder", "add", "--free", Files.createDirectory(folder.resolve("shares")));
+        // The grant of a local command expires when a test advances the appliance's clock.
+        succeed("node", "folder", "add", folder);
     }
 
     private void serve() throws Exception {
