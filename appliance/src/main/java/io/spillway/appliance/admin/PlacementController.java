@@ -1,13 +1,5 @@
 package io.spillway.appliance.admin;
 
-import java.time.Clock;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
-import java.util.UUID;
-
 import io.micronaut.core.annotation.Nullable;
 import io.micronaut.http.HttpStatus;
 import io.micronaut.http.annotation.Body;
@@ -47,6 +39,15 @@ import io.spillway.cluster.api.view.ClusterView.ObjectPlacement;
 import io.spillway.gateway.s3.auth.UrlPresigner;
 import io.spillway.keys.AccountKeys;
 import io.spillway.tier.engine.TieringEngine;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Where the bytes of an object are. */
 @Controller("/v1/placement")
@@ -132,7 +133,11 @@ public class PlacementController {
         boolean held = stat.lock().hold().equals(Optional.of(ObjectLock.LegalHold.ON));
         Optional<String> retained = stat.lock().retention().filter(given -> given.until().isAfter(clock.instant()))
                 .map(given -> given.mode().name().toLowerCase(Locale.ROOT) + " until " + given.until());
-        return held ? retained.map(text -> "legal hold, " + text).orElse("legal hold") : retained.orElse(null);
+        Optional<String> freed = stat.lock().freed().filter(entry -> !entry.deletable())
+                .map(_ -> "the only copy of a freed file");
+        String terms = Stream.of(Optional.of("legal hold").filter(_ -> held), retained, freed).flatMap(Optional::stream)
+                .collect(Collectors.joining(", "));
+        return terms.isEmpty() ? null : terms;
     }
 
     private PlacementAnswer.Version toAnswer(VersionListing.Entry entry) {

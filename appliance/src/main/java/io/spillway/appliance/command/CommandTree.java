@@ -1,9 +1,5 @@
 package io.spillway.appliance.command;
 
-import java.util.List;
-import java.util.Optional;
-import java.util.function.Supplier;
-
 import io.spillway.cli.access.AccountCommand;
 import io.spillway.cli.access.AdminKeyCommand;
 import io.spillway.cli.access.AuditLogCommand;
@@ -38,6 +34,7 @@ import io.spillway.cli.data.WebhookCommand;
 import io.spillway.cli.job.ActivityCommand;
 import io.spillway.cli.job.CatchUpCommand;
 import io.spillway.cli.job.JobCommand;
+import io.spillway.cli.job.LedgerCommand;
 import io.spillway.cli.job.SourceCommand;
 import io.spillway.cli.protect.HistoryCommand;
 import io.spillway.cli.protect.LaterWritesCommand;
@@ -61,6 +58,9 @@ import io.spillway.cli.tiering.TargetAuditCommand;
 import io.spillway.cli.tiering.TargetCommand;
 import io.spillway.cli.tiering.TargetProbeCommand;
 import io.spillway.functions.runtime.ModuleCheck;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -90,6 +90,7 @@ final class CommandTree {
                             new Branch("export", ExportCommand::new),
                             new Branch("free-source", FreeSourceCommand::new),
                             new Branch("put-back", PutBackCommand::new),
+                            new Branch("ledger", LedgerCommand::new),
                             new Branch("mount", MountCommand::new),
                             new Branch("protection", ProtectionCommand::new),
                             new Branch("history", HistoryCommand::new),

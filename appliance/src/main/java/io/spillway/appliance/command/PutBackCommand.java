@@ -1,21 +1,20 @@
 package io.spillway.appliance.command;
 
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.call.TransferCalls;
+import io.spillway.cli.common.ConsoleCommand;
+import io.spillway.cluster.api.verdict.CopyClaims;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Callable;
-
-import io.spillway.admin.AdminClient.RefusedException;
-import io.spillway.admin.call.TransferCalls;
-import io.spillway.cli.common.ConsoleCommand;
-import io.spillway.cluster.api.verdict.CopyClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "put-back", description = {"Puts offloaded files back into their share, and never replaces anything.",
+@Command(name = "put-back", description = {"Puts freed files back into their share, and never replaces anything.",
         "Files that are still in the quarantine are moved back, without the target. The others are read from the"
                 + " bucket, where they stay. Each file then counts as just read."},
         footer = {"%nExamples:", "  spillway bucket put-back archive /mnt/share projects/2019 --wait",
@@ -35,6 +34,10 @@ final class PutBackCommand extends ConsoleCommand implements Callable<Integer> {
             description = "Allow a DIR other than the recorded share, as after the share has moved.")
     private boolean elsewhere;
 
+    @Option(names = "--all", description = "Also put back missing files that were offloaded but not freed, such as those"
+            + " that somebody has deleted.")
+    private boolean all;
+
     @Mixin
     private final TransferOptions transfer = new TransferOptions();
 
@@ -45,6 +48,9 @@ final class PutBackCommand extends ConsoleCommand implements Callable<Integer> {
         if (elsewhere) {
             request.put("elsewhere", true);
         }
+        if (all) {
+            request.put("all", true);
+        }
         if (transfer.isLocal()) {
             try {
                 transfer.nameLocalFolder(request, "folder", Path.of(share));
@@ -53,6 +59,6 @@ final class PutBackCommand extends ConsoleCommand implements Callable<Integer> {
                         "the folder " + share + " cannot be opened; check its name, and mount the share");
             }
         }
-        return transfer.run(CopyClaims.EXPORTED, TransferCalls::planPutBack, request, err());
+        return transfer.run(CopyClaims.PUT_BACK, TransferCalls::planPutBack, request, err());
     }
 }

@@ -1,22 +1,5 @@
 package io.spillway.appliance.transfer;
 
-import java.io.IOException;
-import java.net.URI;
-import java.net.URISyntaxException;
-import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.EnumSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.Stream;
-
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.AllowedFoldersAnswer;
 import io.spillway.cluster.api.format.FormatLevel;
@@ -45,6 +28,22 @@ import io.spillway.transfer.job.TransferJob;
 import io.spillway.transfer.job.TransferJobs;
 import io.spillway.transfer.job.Transfers;
 import io.spillway.transfer.s3.S3Source;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks what the API is asked to import or export, and creates the job. */
@@ -109,12 +108,12 @@ public final class TransferRequests {
     /**
      * Puts the files of {@code bucket} under {@code prefix} back into the share whose root is {@code folder}.
      * {@code path} selects a file or folder relative to that root. A folder that is not the recorded
-     * share needs {@code elsewhere}. The other fields are as for an import.
+     * share needs {@code elsewhere}. With {@code all}, missing files that were offloaded but not freed return too. The other fields are as for an import.
      */
     @Serdeable
     public record WantedPutBack(@Nullable String bucket, @Nullable String prefix, @Nullable String folder,
             @Nullable String path, @Nullable Long rate, @Nullable List<String> exclude, @Nullable String grant,
-            @Nullable Boolean elsewhere) {}
+            @Nullable Boolean elsewhere, @Nullable Boolean all) {}
 
     public TransferRequests(TransferJobs jobs, FreeJobs freeJobs, Transfers transfers, RegistryDirectory directory,
             Path masterKey) {
@@ -246,7 +245,11 @@ public final class TransferRequests {
         var route = new Route.ToFolder(
                 transfers.putBackDestinations().admit(folder, verifyFolderGrant(wanted.grant(), folder)));
         String path = normalizePath(Objects.requireNonNullElse(wanted.path(), ""));
-        if (!isSet(wanted.elsewhere())) {
+        boolean hasLedger = directory.levels().current().isAtLeast(FormatLevel.V27);
+        Set<Option> options = EnumSet.of(Option.ELSEWHERE, Option.ALL_FILES);
+        options.removeIf(option -> !hasLedger || !isSet(option == Option.ELSEWHERE ? wanted.elsewhere() : wanted.all()));
+        // The ledger says where each freed file came from, but knows nothing of other files.
+        if (!isSet(wanted.elsewhere()) && (!hasLedger || isSet(wanted.all()))) {
             RecordedShares.of(bucket, jobs, freeJobs).requireShare(route.folder().path(),
                     validatePrefix(wanted.prefix()));
         }
@@ -258,8 +261,7 @@ public final class TransferRequests {
         }
         return jobs.plan(
                 new TransferRequest(route, account, bucket, validatePrefix(wanted.prefix()),
-                        validateExcludes(wanted.exclude()), Set.of(), Optional.empty(),
-                        Optional.of(path), Set.of(), Optional.empty()),
+                        validateExcludes(wanted.exclude()), options, Optional.empty(), Optional.of(path), Set.of(), Optional.empty()),
                 Map.of(), validateRate(wanted.rate()));
     }
 

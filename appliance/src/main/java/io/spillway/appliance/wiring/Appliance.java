@@ -1,14 +1,5 @@
 package io.spillway.appliance.wiring;
 
-import java.io.IOException;
-import java.net.URI;
-import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Clock;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-
 import io.micronaut.context.ApplicationContext;
 import io.micronaut.context.exceptions.BeanContextException;
 import io.micronaut.web.router.Router;
@@ -31,6 +22,7 @@ import io.spillway.appliance.recovery.RecoveryPointLog;
 import io.spillway.appliance.recovery.RecoveryReport;
 import io.spillway.appliance.recovery.RecoveryTestJobs;
 import io.spillway.appliance.survey.SurveyJobs;
+import io.spillway.appliance.transfer.LedgerUpgrade;
 import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.SealedAccessKeys;
@@ -68,6 +60,14 @@ import io.spillway.tiering.targets.admin.EvacuationJobs;
 import io.spillway.transfer.free.FreeJobs;
 import io.spillway.transfer.free.QuarantineWatch;
 import io.spillway.transfer.job.OffloadedShares;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
 /** A running node: a Micronaut context with the beans of this package's factories. */
@@ -256,6 +256,7 @@ public final class Appliance implements AutoCloseable {
                 OffloadedShares.CHECK_INTERVAL, context.getBean(TransferRequests.class).jobs().shares()::startDue)
                 .start());
         watchQuarantines(context);
+        migrateLedgers(context);
         context.getBean(ShutdownStack.class).add("access alarms", PeriodicTask.diskBound("access-alarms",
                 AccessAlarms.INTERVAL, () -> context.getBean(AccessAlarms.class).check()).startNow());
     }
@@ -267,6 +268,14 @@ public final class Appliance implements AutoCloseable {
                 PeriodicTask.of("quarantine alarms", QuarantineWatch.INTERVAL,
                         () -> watch.check(shares.list().stream().map(each -> each.last().request().source()).toList()))
                         .startNow());
+    }
+
+    private static void migrateLedgers(ApplicationContext context) {
+        var directory = context.getBean(ClusterNode.class).directory();
+        var upgrade = new LedgerUpgrade(context.getBean(TransferRequests.class).jobs(), context.getBean(FreeJobs.class),
+                directory, directory::isLeader, context.getBean(AlarmBook.class));
+        context.getBean(ShutdownStack.class).add("ledger upgrade",
+                PeriodicTask.diskBound("ledger-upgrade", LedgerUpgrade.INTERVAL, upgrade::migrateShares).startNow());
     }
 
     /** The sources of jobs are created at the first check, so that they cost the start nothing. */

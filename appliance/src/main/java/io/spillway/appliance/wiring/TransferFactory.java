@@ -1,12 +1,5 @@
 package io.spillway.appliance.wiring;
 
-import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Clock;
-import java.util.List;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
-
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.configuration.TransferConfiguration;
@@ -47,6 +40,12 @@ import io.spillway.transfer.job.JobStore;
 import io.spillway.transfer.job.TransferJobs;
 import io.spillway.transfer.job.Transfers;
 import jakarta.inject.Singleton;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Assembles imports and exports. */
 @Factory
@@ -113,7 +112,8 @@ final class TransferFactory {
                 allowedFolders(TransferConfiguration.IMPORT_FOLDERS, configuration.transfer().importFolders(), own),
                 allowedFolders(TransferConfiguration.FREE_FOLDERS, List.of(), own));
         StateStore state = cluster.directory().stateStore();
-        return shutdown.add("free-source jobs", new FreeJobs(cluster.store(), cluster.batchReads(),
+        return shutdown.add("free-source jobs", new FreeJobs(cluster.store(), cluster.batchReads(), cluster.ledger(),
+                cluster.directory().levels(),
                 bucket -> new EngineOffsiteCopies(bucket, cluster.directory(), cluster.store(), engine, tiering,
                         rehearsals),
                 access,

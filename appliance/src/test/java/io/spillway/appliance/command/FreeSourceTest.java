@@ -1,5 +1,26 @@
 package io.spillway.appliance.command;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.spillway.admin.AdminClient;
+import io.spillway.admin.Call;
+import io.spillway.admin.TransferAnswer;
+import io.spillway.admin.WorkState;
+import io.spillway.admin.call.FreeCalls;
+import io.spillway.admin.call.TransferCalls;
+import io.spillway.admin.free.FreeJobAnswer;
+import io.spillway.admin.free.FreedSpaceAnswer;
+import io.spillway.admin.free.LedgerAnswer;
+import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.wiring.Appliance;
+import io.spillway.appliance.wiring.ChangingTree;
+import io.spillway.cli.common.ExitCode;
+import io.spillway.cluster.api.account.CredentialsFile;
+import io.spillway.cluster.datadirectory.AdminToken;
+import io.spillway.transfer.ShareNames;
+import io.spillway.transfer.folder.FileAcls;
+import io.spillway.transfer.folder.Xattrs;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
@@ -23,34 +44,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-
-import io.spillway.admin.AdminClient;
-import io.spillway.admin.Call;
-import io.spillway.admin.TransferAnswer;
-import io.spillway.admin.WorkState;
-import io.spillway.admin.call.FreeCalls;
-import io.spillway.admin.call.TransferCalls;
-import io.spillway.admin.free.FreeJobAnswer;
-import io.spillway.admin.free.FreedSpaceAnswer;
-import io.spillway.appliance.configuration.Configuration;
-import io.spillway.appliance.wiring.Appliance;
-import io.spillway.appliance.wiring.ChangingTree;
-import io.spillway.cli.common.ExitCode;
-import io.spillway.cluster.api.account.CredentialsFile;
-import io.spillway.cluster.api.file.FileTrees;
-import io.spillway.cluster.datadirectory.AdminToken;
-import io.spillway.transfer.ShareNames;
-import io.spillway.transfer.folder.FileAcls;
-import io.spillway.transfer.folder.Xattrs;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -58,12 +57,10 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 /** Frees real folders through the commands of one appliance, whose clock the tests advance. */
 @Isolated
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+
 class FreeSourceTest {
     private static final FileTime OLD = FileTime.from(Instant.parse("2015-01-01T00:00:00Z"));
     private static final String NOTE = ShareNames.NOTE;
@@ -151,6 +148,9 @@ class FreeSourceTest {
                 "a/touched", "a/same-time", "a/chmod", "a/read", "a/open", "a/linked", "a/excluded", "a/written-later",
                 "a/open-later", "a/expires", "a/expires-later");
         assertThat(share.resolve("a/written-later")).hasBinaryContent(changed);
+        assertThat(call(FreeCalls.ledger(Map.of("bucket", bucket))).files()).extracting(LedgerAnswer.FreedFileEntry::key)
+                .as("the files that have returned have no entries")
+                .containsExactly("a/-odd\n%name", "a/gone", "a/large", "renamed/file");
         assertThat(call(FreeCalls.freedSpace()))
                 .contains(new FreedSpaceAnswer(share.toString(), bucket, 4, job.deleted().bytes()));
 
@@ -250,6 +250,8 @@ class FreeSourceTest {
         Path other = Files.createDirectories(folder.resolve("shares/marketing/logos")).getParent();
         for (Path wrong : List.of(other, share.resolve("mail"))) {
             assertThat(run("bucket", "put-back", bucket, wrong, "--yes", "--wait").err())
+                    .containsIgnoringWhitespaces("were not freed from", share.toString(), "--elsewhere");
+            assertThat(run("bucket", "put-back", bucket, wrong, "--all", "--yes", "--wait").err())
                     .containsIgnoringWhitespaces("is not known to come from", share.toString(), "--elsewhere");
         }
         succeed("bucket", "put-back", bucket + "/mail", share.resolve("mail"), "--wait");
@@ -336,35 +338,75 @@ class FreeSourceTest {
 
     @Test
     @Tag("slow")
-    void aFreedFileThatTheBucketNoLongerShowsIsNamedAndNeverOverwritten() throws Exception {
-        write("a/deleted", "a/back", "b/reused");
+    void aPutBackReturnsTheVersionsThatLeftWhateverClientsAndUsersDid() throws Exception {
+        write("a/deleted", "a/replaced", "a/copied", "a/not-freed", "b/reused");
         offload();
-        free(ExitCode.DONE, "--grace", "0s");
+        free(ExitCode.DONE, "--grace", "0s", "--exclude", "not-freed");
+        Files.delete(share.resolve("a/not-freed"));
+        Files.writeString(share.resolve("a/" + NOTE), "tidied up");
+        Files.setLastModifiedTime(Files.writeString(share.resolve("b/reused"), "another file"),
+                FileTime.from(OLD.toInstant().plusSeconds(60)));
+        offload();
         try (S3Client s3 = openS3()) {
             s3.deleteObject(delete -> delete.bucket(bucket).key("a/deleted"));
-            CommandRun incomplete = run("bucket", "put-back", bucket, share, "a", "--wait");
-
-            Files.setLastModifiedTime(Files.writeString(share.resolve("b/reused"), "another file"),
-                    FileTime.from(OLD.toInstant().plusSeconds(60)));
-            s3.putBucketVersioning(
-                    put -> put.bucket(bucket).versioningConfiguration(state -> state.status("Suspended")));
-            CommandRun refused = run("bucket", "offload", share, bucket, "--yes", "--wait");
-            assertThat(List.of(incomplete.code(), refused.code())).containsExactly(ExitCode.PARTLY, ExitCode.FAILED);
-            assertThat(incomplete.out()).contains("a/deleted").doesNotContain("b/reused");
-            assertThat(refused.err()).contains("versioning");
-
-            s3.putBucketVersioning(put -> put.bucket(bucket).versioningConfiguration(state -> state.status("Enabled")));
-            offload();
-            assertThat(succeed("bucket", "put-back", bucket, share, "b/reused", "--wait"))
-                    .containsIgnoringWhitespaces("older version", OLD.toString());
-            assertThat(share.resolve("b/" + NOTE)).exists();
-            assertThat(s3.getObjectAsBytes(get -> get.bucket(bucket).key("b/reused").versionId("null")).asByteArray())
-                    .isEqualTo(DisasterScenario.content("b/reused"));
-
-            s3.deleteObject(delete -> delete.bucket(bucket).key("b/reused").versionId("null"));
-            FileTrees.delete(share.resolve(ShareNames.QUARANTINE));
-            assertThat(run("bucket", "put-back", bucket, share, "b", "--wait").code()).isEqualTo(ExitCode.PARTLY);
+            s3.putObject(put -> put.bucket(bucket).key("a/replaced")
+                    .metadata(Map.of("mtime", Long.toString(OLD.toInstant().getEpochSecond()))),
+                    RequestBody.fromString("another file"));
+            s3.copyObject(copy -> copy.sourceBucket(bucket).sourceKey("a/copied").destinationBucket(bucket)
+                    .destinationKey("a/copy"));
         }
+
+        assertThat(succeed("bucket", "put-back", bucket, share, "--wait"))
+                .containsIgnoringWhitespaces("b/reused", "the freed file stays in the bucket");
+
+        assertThat(listFiles(share)).containsExactlyInAnyOrder("a/deleted", "a/replaced", "a/copied", "a/" + NOTE,
+                "b/reused", "b/" + NOTE);
+        for (String name : List.of("a/deleted", "a/replaced", "a/copied")) {
+            assertThat(share.resolve(name)).hasBinaryContent(DisasterScenario.content(name));
+        }
+        assertThat(share.resolve("b/reused")).hasContent("another file");
+        assertThat(succeed("bucket", "ledger", "list", bucket).lines()).singleElement().asString()
+                .startsWith(share.resolve("b/reused").toString()).endsWith("version null");
+
+        Files.delete(share.resolve("a/copied"));
+        assertThat(succeed("bucket", "put-back", bucket, share, "a", "--wait")).contains("--all");
+        assertThat(run("bucket", "put-back", bucket, share, "a/copied", "--wait").err()).contains("--all");
+        assertThat(share.resolve("a/copied")).as("a file that its user deleted after its return").doesNotExist();
+        succeed("bucket", "put-back", bucket, share, "a/not-freed", "--all", "--wait");
+        assertThat(share.resolve("a/not-freed")).hasBinaryContent(DisasterScenario.content("a/not-freed"));
+    }
+
+    @Test
+    void onlyAnOperatorLetsRulesAndClientsDestroyTheOnlyCopyOfAFreedFile() throws Exception {
+        write("2015/by-client", "2015/by-rule", "2015-kept/file");
+        offload();
+        free(ExitCode.DONE, "--grace", "0s");
+        applyPolicy("  - { name: delete, when: 'object.key != \"2015/by-client\"', then: { expire: {} } }\n"
+                + "  - { name: versions, when: 'object.noncurrentAge >= days(0)', then: { expire: {} } }\n");
+        try (S3Client s3 = openS3()) {
+            Runnable destroy = () -> s3.deleteObject(delete -> delete.bucket(bucket).key("2015/by-client").versionId("null")
+                    .bypassGovernanceRetention(true));
+            assertThatThrownBy(destroy::run).hasMessageContaining("only copy");
+            assertThatThrownBy(() -> s3.putBucketVersioning(
+                    put -> put.bucket(bucket).versioningConfiguration(state -> state.status("Suspended"))))
+                    .hasMessageContaining("only copies");
+            assertThat(s3.headObject(head -> head.bucket(bucket).key("2015/by-client")).objectLockLegalHoldStatus()).isNull();
+            succeed("policy", "run", bucket, "--wait");
+            succeed("policy", "run", bucket, "--wait");
+            assertThat(call(FreeCalls.ledger(Map.of("bucket", bucket))).files()).hasSize(3);
+
+            assertThat(run("bucket", "ledger", "allow-deletion", bucket + "/2015").err())
+                    .containsIgnoringWhitespaces("--accept freed-files");
+            assertThat(run("bucket", "ledger", "allow-deletion", bucket + "/201", "--accept", "freed-files").code())
+                    .isEqualTo(ExitCode.FAILED);
+            assertThat(succeed("bucket", "ledger", "allow-deletion", bucket + "/2015", "--accept", "freed-files"))
+                    .contains("2 freed files");
+            destroy.run();
+            succeed("policy", "run", bucket, "--wait");
+            succeed("policy", "run", bucket, "--wait");
+        }
+        succeed("bucket", "put-back", bucket, share, "--wait");
+        assertThat(listFiles(share)).filteredOn(name -> !name.endsWith(NOTE)).containsExactly("2015-kept/file");
     }
 
     @Test
@@ -398,19 +440,7 @@ class FreeSourceTest {
         assertThat(report).contains("--overwrite");
     }
 
-    @Test
-    @Tag("slow")
-    void versioningThatWasSuspendedDuringTheGracePeriodIsTurnedOnForTheDeletion() throws Exception {
-        write("file");
-        offload();
-        FreeJobAnswer job = free(ExitCode.DONE, "--grace", "2m");
-        try (S3Client s3 = openS3()) {
-            s3.putBucketVersioning(
-                    put -> put.bucket(bucket).versioningConfiguration(state -> state.status("Suspended")));
-            assertThat(endGrace(job).deleted().files()).isOne();
-            assertThat(s3.getBucketVersioning(get -> get.bucket(bucket)).statusAsString()).isEqualTo("Enabled");
-        }
-    }
+    
 
     @Test
     @Tag("slow")
@@ -467,74 +497,7 @@ class FreeSourceTest {
                 .matches(freed -> freed.files() == 1 && freed.bytes() == 5);
     }
 
-    @Test
-    @Tag("slow")
-    void aPutBackFailsIfAClientHasReplacedTheObjectWithinTheSameSecond() throws Exception {
-        write("file");
-        offload();
-        free(ExitCode.DONE, "--grace", "0s");
-        try (S3Client s3 = openS3()) {
-            s3.putObject(put -> put.bucket(bucket).key("file")
-                    .metadata(Map.of("mtime", Long.toString(OLD.toInstant().getEpochSecond()))),
-                    RequestBody.fromString("another file"));
-        }
-
-        CommandRun putBack = run("bucket", "put-back", bucket, share, "--yes", "--wait");
-
-        assertThat(putBack.code()).isNotEqualTo(ExitCode.DONE);
-        assertThat(putBack.out()).containsIgnoringWhitespaces("a client has replaced");
-        assertThat(share.resolve(NOTE)).exists();
-    }
-
-    /** This test runs first, while the appliance's clock still agrees with that of the file system. */
-    @Test
-    @Order(1)
-    @Tag("slow")
-    void aPutBackFailsWhileAnotherImportedFileStandsInForAFreedOne() throws Exception {
-        write("copied", "imported");
-        Files.setLastModifiedTime(Files.writeString(share.resolve("other"), "another file"), OLD);
-        succeed("bucket", "import", share, bucket, "--yes", "--wait");
-        succeed("policy", "run", bucket, "--wait");
-        succeed("backup", "create", "--to", "cold");
-        receipt = rehearse().receipt();
-        free(ExitCode.DONE, "--grace", "0s");
-        try (S3Client s3 = openS3()) {
-            s3.copyObject(copy -> copy.sourceBucket(bucket).sourceKey("other").destinationBucket(bucket)
-                    .destinationKey("copied"));
-        }
-        Path foreign = Files.createDirectory(folder.resolve("foreign"));
-        Files.writeString(foreign.resolve("imported"), "a file of another share");
-        succeed("bucket", "import", foreign, bucket, "--yes", "--wait");
-
-        for (String name : List.of("copied", "copied", "imported", "imported")) {
-            CommandRun putBack = run("bucket", "put-back", bucket, share, name, "--wait");
-            assertThat(putBack.code()).as(putBack.out()).isEqualTo(ExitCode.PARTLY);
-            assertThat(putBack.out()).containsIgnoringWhitespaces("older version", "delete its line");
-        }
-
-        write("copied");
-        Files.write(share.resolve(NOTE),
-                Files.readAllLines(share.resolve(NOTE)).stream().filter(line -> !line.contains("- imported")).toList());
-        succeed("bucket", "put-back", bucket, share, "--wait");
-    }
-
-    @Test
-    @Tag("slow")
-    void aPutBackFailsWhileANoteThatItNeedsIsUnreadable() throws Exception {
-        write("a/file", "b/file");
-        offload();
-        free(ExitCode.DONE, "--grace", "0s");
-        Path note = share.resolve("a/" + NOTE);
-        Files.writeString(note, Files.readString(note).replace('\t', ' '));
-
-        CommandRun putBack = run("bucket", "put-back", bucket, share, "--wait");
-        assertThat(putBack.code()).isEqualTo(ExitCode.PARTLY);
-        assertThat(putBack.out()).containsIgnoringWhitespaces("a/" + NOTE, "delete it once");
-
-        succeed("bucket", "put-back", bucket, share, "--exclude", "a", "--wait");
-        Files.delete(note);
-        succeed("bucket", "put-back", bucket, share, "--wait");
-    }
+    
 
     private S3Client openS3() throws Exception {
         Map<String, String> key = CredentialsFile.read(appliance.data().resolve("credentials"));

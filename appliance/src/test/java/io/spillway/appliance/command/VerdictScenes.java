@@ -1,12 +1,8 @@
 package io.spillway.appliance.command;
 
-import java.nio.file.Files;
-import java.util.Collection;
-import java.util.HexFormat;
-import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import static io.spillway.appliance.command.Concluding.assessed;
+import static io.spillway.appliance.command.Concluding.comparing;
+import static io.spillway.appliance.command.Concluding.offline;
 
 import io.spillway.cluster.api.verdict.AuditClaims;
 import io.spillway.cluster.api.verdict.ClusterClaims;
@@ -15,10 +11,13 @@ import io.spillway.cluster.api.verdict.CopyClaims;
 import io.spillway.cluster.api.verdict.JobClaims;
 import io.spillway.cluster.api.verdict.ProtectionClaims;
 import io.spillway.cluster.api.verdict.SiteClaims;
-
-import static io.spillway.appliance.command.Concluding.assessed;
-import static io.spillway.appliance.command.Concluding.comparing;
-import static io.spillway.appliance.command.Concluding.offline;
+import java.nio.file.Files;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Says of every command whether it concludes, and sets the scenes in which the concluding ones are tried. */
 final class VerdictScenes {
@@ -30,7 +29,7 @@ final class VerdictScenes {
             bucket quota, bucket usage, bucket access explain, bucket mount
             bucket source list, bucket source remove, bucket source unschedule
             bucket history activity, bucket history dismiss, bucket history list, bucket history purge
-            bucket later-writes list, backup report
+            bucket later-writes list, bucket ledger list, backup report
             object explain, object search, object link create, object link list, object link revoke
             object expired allow, object expired list
             function dead-letters, function delete, function deploy, function list, function logs, function quota
@@ -56,7 +55,7 @@ final class VerdictScenes {
 
     /** These need a machine that this test cannot set up. The named test has their scenes. */
     static final Map<String, String> ELSEWHERE = Map.of("site remove", "SharedTargetIT", "site launch", "RentedSiteIT",
-            "node doctor", "DoctorTest", "site catch-up", "CatchUpTest", "backup test", "RecoveryTestCommandTest",
+            "node doctor", "DoctorTest", "bucket ledger allow-deletion", "FreeSourceTest", "site catch-up", "CatchUpTest", "backup test", "RecoveryTestCommandTest",
             "bucket later-writes take",
             "RecoveryPointCommandTest",
             "bucket later-writes discard", "RecoveryPointCommandTest");
@@ -260,7 +259,7 @@ final class VerdictScenes {
                                 "backup restore --json --rehearse --master-key @/data/master.key --data @/second-rehearsal "
                                         + from + "safe-target")),
                                 "receipt"))),
-                assessed("bucket put-back", "share @/share --yes --wait", CopyClaims.EXPORTED,
+                assessed("bucket put-back", "share @/share --yes --wait", CopyClaims.PUT_BACK,
                         "share @/share absent --yes --wait", "share @/empty --yes --wait"),
                 comparing("job activity", "--wait", "--wait --timeout 1s")
                         .after(on -> on.must("bucket import @/share crawling --rate 1KB")),

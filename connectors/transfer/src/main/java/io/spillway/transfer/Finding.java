@@ -64,14 +64,17 @@ public record Finding(Kind kind, String name, String detail) {
                 "freed, but not in the bucket under this name: look among its deleted objects, or see the note if the"
                         + " folder was renamed"),
         SUPERSEDED(true,
-                "freed, but another file has replaced it in the bucket: download the older version in the"
-                        + " dashboard or over S3, and then delete its line from the folder's note"),
+                "freed, but replaced or deleted in the bucket: a put-back fetches the older version after"
+                        + " spillway cluster upgrade finish"),
         NOTE_UNREAD(true,
                 "notes that could not be read, so their files may still be missing: repair each note, or delete it"
                         + " once you have checked that its files are back"),
         /** From format level 27. */
         GONE(true, "versions of that moment that no longer exist: not copied"),
-        MAYBE_DELETED(false, "exported, but a delete marker that is gone may have hidden them at that moment");
+        MAYBE_DELETED(false, "exported, but a delete marker that is gone may have hidden them at that moment"),
+        DOUBTFUL(false, "missing, and either freed by an earlier release or deleted by their users: --all puts them back"),
+        OTHER_SHARE(true, "freed from another share: left out; --elsewhere puts them here"),
+        FREED_EARLIER(false, "earlier files of the same name, which were freed too: left in the bucket as older versions");
 
         private final boolean problem;
         private final String outcome;
@@ -89,7 +92,7 @@ public record Finding(Kind kind, String name, String detail) {
         /** Whether "the copy matches the source" holds only with this exception. */
         public boolean isCaveat() {
             return this == UNVERIFIED || this == OWNER_NOT_SET
-                    || (needsLevel25() && this != UNLISTED && this != SNAPSHOT_FOLDER && !problem);
+                    || (needsLevel25() && this != UNLISTED && this != SNAPSHOT_FOLDER && this != FREED_EARLIER && !problem);
         }
 
         /** Whether format 24 cannot read this name. */

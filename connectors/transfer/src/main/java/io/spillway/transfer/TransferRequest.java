@@ -1,5 +1,8 @@
 package io.spillway.transfer;
 
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.line.meter.Wait;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -7,10 +10,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-
-import io.spillway.cluster.api.name.AccountName;
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.line.meter.Wait;
 
 /**
  * What an import or export copies.
@@ -63,7 +62,11 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
         /** The export's folder was created for it, and gets the permissions of the source's. From format level 27. */
         NEW_FOLDER,
         /** Leaves the export's folder as it is, even if it admits more users than the source. From format level 27. */
-        KEEP_FOLDER_MODE
+        KEEP_FOLDER_MODE,
+        /** A put-back also writes the missing files that the ledger lacks or doubts. From format level 27. */
+        ALL_FILES,
+        /** A put-back also writes the files that were freed from another place. From format level 27. */
+        ELSEWHERE
     }
 
     /**

@@ -1,23 +1,5 @@
 package io.spillway.cluster;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Clock;
-import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.function.Function;
-import java.util.function.LongSupplier;
-import java.util.random.RandomGenerator;
-
 import io.spillway.cluster.account.ClientActivity;
 import io.spillway.cluster.account.QuotaCheck;
 import io.spillway.cluster.api.imports.ObjectImports;
@@ -27,6 +9,7 @@ import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.Authoriser;
 import io.spillway.cluster.api.object.BatchReads;
+import io.spillway.cluster.api.object.Ledger;
 import io.spillway.cluster.api.object.ObjectFilters;
 import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.object.ObjectStore;
@@ -77,6 +60,23 @@ import io.spillway.cluster.upkeep.PeerMonitor;
 import io.spillway.cluster.upkeep.Repair;
 import io.spillway.cluster.upkeep.UpkeepJobs;
 import io.spillway.cluster.upkeep.VolumeSweeper;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -384,6 +384,10 @@ public final class ClusterNode implements AutoCloseable {
 
     public BatchReads batchReads() {
         return store.batchReads();
+    }
+
+    public Ledger ledger() {
+        return store.ledger();
     }
 
     public boolean hasActiveClients() {

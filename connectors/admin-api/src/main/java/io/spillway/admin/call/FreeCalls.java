@@ -1,12 +1,12 @@
 package io.spillway.admin.call;
 
-import java.util.List;
-import java.util.Map;
-
 import io.spillway.admin.Call;
 import io.spillway.admin.free.FreeJobAnswer;
 import io.spillway.admin.free.FreedSpaceAnswer;
+import io.spillway.admin.free.LedgerAnswer;
 import io.spillway.admin.free.SafeFilesAnswer;
+import java.util.List;
+import java.util.Map;
 
 /** The calls that free a share. {@link JobCalls#control} starts, pauses and cancels their jobs. */
 public final class FreeCalls {
@@ -30,6 +30,15 @@ public final class FreeCalls {
 
     public static Call<SafeFilesAnswer> safeFiles(String id, long offset) {
         return Call.get(SafeFilesAnswer.class, "/v1/free-jobs/%s/files", id).with(Map.of("offset", offset));
+    }
+
+    /** @param fields the bucket, and optionally a path and the position of the page */
+    public static Call<LedgerAnswer> ledger(Map<String, ?> fields) {
+        return Call.get(LedgerAnswer.class, "/v1/ledger").with(fields);
+    }
+
+    public static Call<LedgerAnswer> allowDeletion(Map<String, ?> fields) {
+        return Call.post(LedgerAnswer.class, "/v1/ledger/deletable").with(fields);
     }
 
     public static Call<FreedSpaceAnswer[]> freedSpace() {

@@ -1,15 +1,5 @@
 package io.spillway.transfer.export;
 
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-
 import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -29,6 +19,16 @@ import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.ForeignEntry;
 import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.folder.SourceFile;
+import io.spillway.transfer.free.ShareLedger;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** Plans, writes and compares the file of one object in a {@link FolderExport}. */
 final class ExportItem implements Item {
@@ -46,6 +46,8 @@ final class ExportItem implements Item {
     /** The result, if the batch has already written this file. */
     Optional<WriteResult> written = Optional.empty();
     boolean inDoubt;
+    /** Whether the comparison has found the file with all its attributes. */
+    boolean isWhole;
     private boolean takenBack;
 
     record WriteResult(ExportedFile file, long size, boolean hasOwner) {
@@ -319,8 +321,8 @@ final class ExportItem implements Item {
     }
 
     private void write(Tally tally) throws IOException, ObjectStoreException {
-        // A client may have replaced the object since it was examined.
-        try (ObjectContent content = export.bucket.open(key); ExportWriter writer = new ExportWriter(destination, 1)) {
+        // A client may have replaced the object since it was examined. A freed file returns as the version that left.
+        try (ObjectContent content = isFreed() ? export.bucket.openVersion(listed) : export.bucket.open(key); ExportWriter writer = new ExportWriter(destination, 1)) {
             ExportedFile file = file(content.stat());
             boolean owned = writer.write(file, content, export.throttle);
             writer.publish(!export.request.has(Option.OVERWRITE));
@@ -328,12 +330,17 @@ final class ExportItem implements Item {
         }
     }
 
+    private boolean isFreed() {
+        return export.putBack.isPresent() && ShareLedger.entryOf(listed).isPresent();
+    }
+
     private void count(WriteResult result, Tally tally) {
         if (!result.hasOwner()) {
             tally.report(Kind.OWNER_NOT_SET, name, "");
         }
         tally.add(Count.COPIED, result.size());
-        if (export.putBack.isPresent() && result.file().type() == FileStatus.FILE) {
+        if (result.file().type() == FileStatus.FILE
+                && (isFreed() || export.putBack.filter(job -> !job.ledger().isKept()).isPresent())) {
             tally.add(Count.FETCHED, result.occupiedBytes());
         }
         if (result.file().type() == FileStatus.LINK) {
@@ -394,14 +401,15 @@ final class ExportItem implements Item {
                 tally.add(Count.IDENTICAL, object.size());
                 return;
             } else if (difference.isEmpty() && contentsMatch(file, object)) {
-                file.attributes().findOmissions(file.path(), existing.get())
-                        .forEach((kind, detail) -> tally.report(kind, name, detail));
+                Map<Kind, String> omissions = file.attributes().findOmissions(file.path(), existing.get());
+                omissions.forEach((kind, detail) -> tally.report(kind, name, detail));
+                isWhole = omissions.isEmpty();
                 warnOfUnknownAcl(file, tally);
                 tally.add(Count.IDENTICAL, object.size());
                 return;
             } else {
-                tally.report(export.putBack.isPresent() ? Kind.KEPT : Kind.DIFFERENT, name,
-                        difference.orElse("contents"));
+                tally.report(export.putBack.isPresent() ? Kind.KEPT : Kind.DIFFERENT, name, difference.orElse("contents")
+                        + (isFreed() ? "; the freed file stays in the bucket: spillway bucket ledger list shows its version" : ""));
             }
         } catch (IOException e) {
             tally.report(Kind.MISSING, name, Posix.reason(e));

@@ -1,19 +1,5 @@
 package io.spillway.transfer.export;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.InstantSource;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.Semaphore;
-
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.BucketAsOf;
@@ -40,9 +26,25 @@ import io.spillway.transfer.bucket.Bucket;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.folder.FileAttributes;
 import io.spillway.transfer.folder.FileMetadata;
-import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.folder.TopFolder;
+import io.spillway.transfer.free.LedgerMigration;
+import io.spillway.transfer.free.ShareLedger;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 
 /**
  * Copies the objects of a bucket, as they are or as they were, into a folder, with their times, modes and owners.
@@ -65,11 +67,13 @@ public final class FolderExport implements Transfer {
     private final Semaphore memory = new Semaphore(
             Math.clamp(Hardware.detect().heap() / 8, 2 * ItemBatch.MAX_BYTES, 64 * ItemBatch.MAX_BYTES), true);
 
-    /** @param selectedPath the only file or folder below the prefix to write; empty for all */
-    public FolderExport(TransferRequest request, String selectedPath, Folder folder, AllowedFolders allowed,
-            Bucket bucket,
-            Throttle throttle, FormatLevel level, InstantSource clock) {
-        putBack = request.putBackPath().map(_ -> new PutBack(FileNames.path(folder.path()), clock));
+    /**
+     * @param selectedPath the only file or folder below the prefix to write; empty for all
+     * @param ledger present for a put-back
+     */
+    public FolderExport(TransferRequest request, String selectedPath, Folder folder, AllowedFolders allowed, Bucket bucket,
+            Throttle throttle, FormatLevel level, InstantSource clock, Optional<ShareLedger> ledger) {
+        putBack = ledger.map(share -> new PutBack(share, clock));
         this.selectedPath = selectedPath;
         this.level = level;
         this.request = request;
@@ -88,14 +92,7 @@ public final class FolderExport implements Transfer {
         }
         boolean empty = new ExportListing(bucket, request, selectedPath, "").nextPage().isEmpty();
         if (putBack.isPresent()) {
-            putBack.get().requireNonEmptyShare();
-            if (empty) {
-                throw new TransferException.Refused(request.source() + " is neither a file nor a folder in the bucket;"
-                        + " give the path from the root of the share, as it was spelled at the offload,"
-                        + " or look among the bucket's deleted objects");
-            }
-            return List.of(new Notice("Only missing files are put back; nothing is replaced. Those in the quarantine"
-                    + " need neither a download nor free space.", false));
+            return List.of(putBack.get().check(request, !empty, throttle));
         }
         List<Notice> notices = new ArrayList<>();
         if (bucket.past().isPresent()) {
@@ -129,6 +126,10 @@ public final class FolderExport implements Transfer {
 
     @Override
     public void prepare() throws TransferException, ObjectStoreException {
+        if (putBack.isPresent()) {
+            // The job may have been planned before the upgrade.
+            putBack.get().migrate(throttle);
+        }
         Optional<TopFolder> top = request.has(Option.NEW_FOLDER) && !request.has(Option.KEEP_FOLDER_MODE)
                 ? findTopFolder("")
                 : Optional.empty();
@@ -172,11 +173,14 @@ public final class FolderExport implements Transfer {
                 .or(() -> FileAttributes.storedIn(folder).map(_ -> TopFolder.UNKNOWN));
     }
 
-    /** A put-back cannot replace a file by a link, so it indexes the names that exist before it writes the others. */
+    /**
+     * A put-back cannot replace a file by a link, so it indexes the names that exist before it writes the others. No job
+     * frees a hard link.
+     */
     @Override
     public Items itemsToCopy(String after, Excludes excludes, Tally plan)
             throws TransferException, ObjectStoreException {
-        if (putBack.isPresent()) {
+        if (putBack.isPresent() && (request.has(Option.ALL_FILES) || !putBack.get().ledger().isKept())) {
             Items batches = items(after, excludes);
             for (Optional<Item> next = batches.next(); next.isPresent(); next = batches.next()) {
                 throttle.throwIfStopped();
@@ -201,19 +205,16 @@ public final class FolderExport implements Transfer {
         Items objects = new Items() {
             private final Deque<Item> page = new ArrayDeque<>();
             private final ExportListing listing = new ExportListing(bucket, request, selectedPath, after);
+            private final Optional<FreedListing> freed = putBack.map(job -> job.list(request, after));
 
             @Override
             public Optional<Item> next() throws TransferException, ObjectStoreException {
-                while (page.isEmpty() && listing.hasNext()) {
+                while (page.isEmpty() && freed.map(FreedListing::hasNext).orElseGet(listing::hasNext)) {
+                    throttle.throwIfStopped();
                     // An unmounted share must not be replaced by files in its mount point.
                     Path _ = allowed.open(folder);
-                    listing.nextPage().forEach((key, object) -> {
-                        String name = key.value().substring(request.prefix().length());
-                        if (!excludes.matches(name)) {
-                            page.add(object.map(found -> itemOf(name, found, destination))
-                                    .orElseGet(() -> new Skipped(name, Kind.GONE, "")));
-                        }
-                    });
+                    (freed.isPresent() ? itemsOf(freed.get().nextPage(), destination) : itemsOf(listing, destination))
+                            .filter(item -> !excludes.matches(item.name())).forEach(page::add);
                 }
                 return Optional.ofNullable(page.poll());
             }
@@ -221,7 +222,23 @@ public final class FolderExport implements Transfer {
         return ItemBatch.group(objects, BATCH_FILES, throttle, members -> new Batch(members, destination));
     }
 
-    private Item itemOf(String name, ObjectStat object, Destination destination) {
+    private Stream<Item> itemsOf(ExportListing listing, Destination destination) throws ObjectStoreException {
+        return listing.nextPage().entrySet().stream().map(entry -> entry.getValue().map(object -> itemOf(object, destination))
+                .orElseGet(() -> new Skipped(nameOf(entry.getKey()), Kind.GONE, "")));
+    }
+
+    /** A job resumes behind a name, so the items are in the order of their keys. */
+    private Stream<Item> itemsOf(FreedListing.Page page, Destination destination) {
+        return Stream.concat(page.versions().stream().map(object -> itemOf(object, destination)), page.skipped().stream())
+                .sorted(Comparator.comparing(item -> new ObjectKey(item.name())));
+    }
+
+    private String nameOf(ObjectKey key) {
+        return key.value().substring(request.prefix().length());
+    }
+
+    private Item itemOf(ObjectStat object, Destination destination) {
+        String name = nameOf(object.ref().key());
         return ExportedFile.invalidPathReason(name, object.size())
                 .<Item>map(why -> new Skipped(name, Kind.BAD_NAME, why))
                 .orElseGet(() -> new ExportItem(this, name, object, destination));
@@ -237,13 +254,13 @@ public final class FolderExport implements Transfer {
         if (bucket.past().isPresent() && !bucket.past().get().requireCovered().logged()) {
             reportMaybeDeleted(compared);
         }
-        if (putBack.isEmpty()) {
+        if (putBack.isEmpty() || !putBack.get().ledger().dependsOnNotes()) {
             return;
         }
-        Path root = allowed.open(folder);
+        Path _ = allowed.open(folder);
         try {
-            new NoteComparison(bucket, root, new Excludes(request.excludes()), compared)
-                    .compare(request.putBackPath().orElseThrow(), allowed.ownFolders(), throttle);
+            LedgerMigration.compareNotes(putBack.get().ledger(), selectedPath, new Excludes(request.excludes()), compared,
+                    throttle);
         } catch (IOException e) {
             compared.report(Kind.NOTE_UNREAD, ShareNames.NOTE, Posix.reason(e));
         }
@@ -287,8 +304,13 @@ public final class FolderExport implements Transfer {
 
         @Override
         public void compare(Tally tally) throws TransferException, ObjectStoreException {
-            putBack.ifPresent(job -> job.removeOutdatedNotes(objects.stream().map(ExportItem::name).toList()));
             super.compare(tally);
+            if (putBack.isPresent()) {
+                ShareLedger ledger = putBack.get().ledger();
+                putBack.get().removeOutdatedNotes(objects.stream().map(ExportItem::name).toList());
+                ledger.close(objects.stream().filter(object -> object.isWhole && !ledger.isLeaving(object.listed))
+                        .map(object -> object.listed).toList());
+            }
         }
 
         @Override

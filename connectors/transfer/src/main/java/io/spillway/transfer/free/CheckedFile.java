@@ -1,16 +1,16 @@
 package io.spillway.transfer.free;
 
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.Posix;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
-
-import io.spillway.cluster.api.object.ObjectStat;
-import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.folder.Posix;
 import org.jspecify.annotations.Nullable;
 
 /** A file on its way through the checks. It counts as safe until one of them gives a reason to keep it. */
@@ -58,6 +58,10 @@ public final class CheckedFile {
 
     public ObjectStat object() {
         return Objects.requireNonNull(object);
+    }
+
+    Optional<ObjectStat> findObject() {
+        return Optional.ofNullable(object);
     }
 
     void setObject(ObjectStat object) {

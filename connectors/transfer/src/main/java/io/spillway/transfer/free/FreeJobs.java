@@ -1,11 +1,6 @@
 package io.spillway.transfer.free;
 
-import java.time.Instant;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.Function;
-import java.util.random.RandomGenerator;
-
+import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.job.JobAction;
 import io.spillway.cluster.api.job.JobRefusedException;
 import io.spillway.cluster.api.job.JobRun;
@@ -15,6 +10,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.HexId;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.object.BatchReads;
+import io.spillway.cluster.api.object.Ledger;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.PeriodicTask;
@@ -26,6 +22,11 @@ import io.spillway.transfer.Tally.Amount;
 import io.spillway.transfer.TransferRequest.Folder;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.free.FreeProgress.Phase;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
 
 /** Runs the jobs that free shares. Cancelling one moves its files from the quarantine back into place. */
 public final class FreeJobs extends JobRunner<FreeJob> {
@@ -33,23 +34,31 @@ public final class FreeJobs extends JobRunner<FreeJob> {
 
     final ObjectStore store;
     final BatchReads reads;
+    final Ledger ledger;
+    final FormatLevels levels;
     final Function<ContainerName, OffsiteCopies> offsite;
     private final FreeAccess access;
     private final SafeLists lists;
     private final FreedSpace freed;
     private final RandomGenerator random;
 
-    public FreeJobs(ObjectStore store, BatchReads reads, Function<ContainerName, OffsiteCopies> offsite,
+    public FreeJobs(ObjectStore store, BatchReads reads, Ledger ledger, FormatLevels levels, Function<ContainerName, OffsiteCopies> offsite,
             FreeAccess access,
             SafeLists lists, FreedSpace freed, Host host, RandomGenerator random) {
         super("free-source job", FreeJobCodec.CODEC, HISTORY_SIZE, host);
         this.store = store;
         this.reads = reads;
+        this.ledger = ledger;
+        this.levels = levels;
         this.offsite = offsite;
         this.access = access;
         this.lists = lists;
         this.freed = freed;
         this.random = random;
+    }
+
+    public ShareLedger openLedger(ContainerName bucket, String prefix, String address) {
+        return new ShareLedger(this, bucket, prefix, address);
     }
 
     public FreeAccess access() {

@@ -1,25 +1,12 @@
 package io.spillway.transfer.free;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-
 import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.job.JobRun;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.KeyRights;
+import io.spillway.cluster.api.object.Ledger;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
@@ -33,6 +20,19 @@ import io.spillway.transfer.TransferException.Unreachable;
 import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.free.FreeProgress.Phase;
 import io.spillway.transfer.free.FreeProgress.Total;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +49,7 @@ final class FreeRun {
     private final String id;
     private final FreeRequest request;
     private final RequestContext owner;
+    private final ShareLedger ledger;
 
     FreeRun(JobRun<FreeJob> run, FreeJobs jobs, InstantSource clock) {
         this.run = run;
@@ -56,6 +57,7 @@ final class FreeRun {
         this.clock = clock;
         this.id = run.job().id();
         this.request = run.job().request();
+        this.ledger = jobs.openLedger(request.bucket(), request.prefix(), request.folder().path());
         this.owner = new RequestContext(
                 new AccountPrincipal(request.account(), ObjectImports.ACCESS_KEY, KeyRights.ALL), id, Instant.MAX);
     }
@@ -94,6 +96,10 @@ final class FreeRun {
             } else if (request.listOnly()) {
                 list(Share.at(path), root);
             } else {
+                if (progress().phase() != Phase.PLAN && run.state() == JobState.RUNNING) {
+                    // The job may have started before the upgrade.
+                    migrate();
+                }
                 try (Quarantine quarantine = Quarantine.create(root)) {
                     advance(Share.at(path), root, quarantine);
                 }
@@ -145,6 +151,14 @@ final class FreeRun {
                     }
                 }
             }
+        }
+    }
+
+    private void migrate() throws IOException, ObjectStoreException {
+        try {
+            LedgerMigration.migrate(ledger, LedgerMigration.Prefix.CONFIRMED, run.throttle());
+        } catch (ObjectStoreException.NoSuchContainer _) {
+            // The bucket was deleted during the job, so every file stays or returns.
         }
     }
 
@@ -246,12 +260,15 @@ final class FreeRun {
                     : "Versioning will be turned on") + " in bucket " + request.bucket().localName()
                     + ", so that a new file"
                     + " of the same name cannot replace the only copy of a freed one. Deleted and expired objects then"
-                    + " stay as old versions, and are billed, until a rule expires those too.");
+                    + " stay as old versions, and are billed, until a rule expires those too."
+                    + (ledger.isKept() ? " It cannot be suspended again." : ""));
         }
         jobs.offsite.apply(request.bucket()).listExpiryRules().stream().findFirst().ifPresent(rule -> notices.add(
                 "Rules such as " + rule + " delete objects. Files that are due within "
                         + SafetyCheck.EXPIRY_HORIZON.toDays()
-                        + " days stay on the share; later, a rule may delete the only copy of a freed file."));
+                        + " days stay on the share; later, " + (ledger.isKept()
+                                ? "no rule deletes the only copy of a freed file until you run spillway bucket ledger allow-deletion."
+                                : "a rule may delete the only copy of a freed file.")));
         return notices;
     }
 
@@ -293,6 +310,11 @@ final class FreeRun {
     /** Nothing says why the files of an unknown job were safe, so they return, and are checked like all others. */
     private void prepare(Quarantine quarantine) throws IOException, TransferException, ObjectStoreException {
         enableVersioning();
+        migrate();
+        if (ledger.isKept() && ledger.listOverlappingShares().stream()
+                .noneMatch(share -> share.address().equals(ledger.address()))) {
+            jobs.ledger.addShare(request.bucket(), new Ledger.Share(ledger.address(), 0));
+        }
         jobs.freed().register(request.bucket(), request.folder().path());
         FreeProgress next = progress().begin(Phase.VERIFY);
         for (String job : findAbandonedJobs(quarantine)) {
@@ -314,8 +336,15 @@ final class FreeRun {
         FileWindows windows = walk(share, excludes());
         for (List<CheckedFile> files = windows.next(); !files.isEmpty(); files = windows.next()) {
             check.checkAll(files);
+            ledger.record(id, CheckedFile.stillSafe(files));
+            Map<String, List<CheckedFile>> leaving = CheckedFile.safeByFolder(files);
             forEachSafeFolder(files,
                     (folder, members) -> quarantine.moveIn(run.job(), folder, members, share, clock.instant()));
+            ledger.closeUnmoved(id, files);
+            leaving.values().removeIf(members -> members.stream().anyMatch(CheckedFile::isSafe));
+            for (String folder : leaving.keySet()) {
+                quarantine.removeOutdatedNote(folder, ledger.missingFiles(share.root()), /* evenIfEmpty= */ true);
+            }
             save(progressAfter(files, files).plus(Total.QUARANTINED, FileWindows.sum(CheckedFile.stillSafe(files))));
         }
         Path _ = openShare();
@@ -326,7 +355,10 @@ final class FreeRun {
         SafetyCheck check = newCheck(share, own);
         FileWindows windows = FileWindows.ofQuarantine(own, progress().cursor(), run.throttle());
         for (List<CheckedFile> files = windows.next(); !files.isEmpty(); files = windows.next()) {
-            Map<String, List<ProvenFile>> proven = check.checkAll(files).stream()
+            List<ProvenFile> checked = check.checkAll(files);
+            CheckedFile.stillSafe(files).stream().filter(file -> ledger.isKept() && !ledger.isFromHere(file.object()))
+                    .forEach(file -> file.keepOnShare(Outcome.NOT_OFFLOADED, "the ledger has no entry for it"));
+            Map<String, List<ProvenFile>> proven = checked.stream().filter(each -> each.file().isSafe())
                     .collect(Collectors.groupingBy(each -> CheckedFile.folderOf(each.file().name())));
             if (!proven.isEmpty()) {
                 enableVersioning();
@@ -362,7 +394,7 @@ final class FreeRun {
 
     /** Moves a job's files behind the cursor back into place, and counts those that have to stay in the quarantine. */
     private FreeProgress returnFiles(Quarantine quarantine, String job, FreeProgress before)
-            throws IOException, TransferException {
+            throws IOException, TransferException, ObjectStoreException {
         FreeProgress after = before;
         try (Descriptor folder = quarantine.openJob(job)) {
             FileWindows windows = FileWindows.ofQuarantine(folder, before.cursor(), run.throttle());
@@ -374,11 +406,12 @@ final class FreeRun {
                         file.keepOnShare(Outcome.STRANDED, Posix.reason(e));
                     }
                 }
+                ledger.closeReturned(job, CheckedFile.stillSafe(files));
                 Path _ = openShare();
                 after = after.advanceTo(files.getLast().name(), files.stream().filter(file -> !file.isSafe()).toList());
             }
         }
-        quarantine.removeNotesAndEmptyFolders(job);
+        quarantine.removeNotesAndEmptyFolders(job, ledger.missingFiles(openShare()));
         return after;
     }
 }

@@ -1,11 +1,18 @@
 package io.spillway.transfer.free;
 
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.transfer.folder.FileMetadata;
 import java.time.Instant;
 
 /** A file as the note of its folder lists it. */
-public record FreedFile(String name, Instant modified, long size) {
+record FreedFile(String name, Instant modified, long size) {
     /** The note has whole seconds. */
-    public boolean matches(Instant otherModified, long otherSize) {
+    boolean matches(Instant otherModified, long otherSize) {
         return size == otherSize && modified.getEpochSecond() == otherModified.getEpochSecond();
+    }
+
+    boolean hasCopyIn(ObjectStat version) {
+        return FileMetadata.time(version.attributes().metadata(), "mtime")
+                .filter(stored -> matches(stored, version.size())).isPresent();
     }
 }

@@ -1,5 +1,8 @@
 package io.spillway.transfer.free;
 
+import io.spillway.transfer.ShareNames;
+import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.folder.FileStatus;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
@@ -13,12 +16,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
-
-import io.spillway.transfer.ShareNames;
-import io.spillway.transfer.folder.FileNames;
-import io.spillway.transfer.folder.FileStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +28,11 @@ public final class Quarantine implements Closeable {
 
     private final Descriptor share;
     private final Descriptor jobs;
+
+    /** Tells whether a freed file of a folder, given relative to the root, is not back. */
+    public interface MissingFiles {
+        boolean anyIn(String folder) throws IOException;
+    }
 
     private Quarantine(Descriptor share, Descriptor jobs) {
         this.share = share;
@@ -96,12 +99,7 @@ public final class Quarantine implements Closeable {
         try (Descriptor from = share.openFolder(folder); Descriptor to = jobs.createFolder(job.id() + "/" + folder)) {
             var note = new FolderNote(from, jobs.status().uid());
             // The note comes first, so that no crash leaves a file missing without an explanation.
-            try {
-                note.append(job.request(), folder, files, now);
-            } catch (IOException e) {
-                removeOutdatedNote(folder, /* evenIfEmpty= */ true);
-                throw e;
-            }
+            note.append(job.request(), folder, files, now);
             for (CheckedFile file : files) {
                 try {
                     if (file.confirmUnused(from, origin)) {
@@ -113,9 +111,7 @@ public final class Quarantine implements Closeable {
             }
             to.sync();
             from.sync();
-            if (files.stream().noneMatch(CheckedFile::isSafe)) {
-                note.deleteIfNothingIsMissing();
-            }
+            
         }
     }
 
@@ -199,29 +195,13 @@ public final class Quarantine implements Closeable {
         }
     }
 
-    /** Returns the first wanted files that the note of a folder, given relative to the root, lists and that are not back. */
-    public static List<FreedFile> findMissing(Path root, String folder, int limit, Predicate<String> isWanted)
-            throws IOException {
-        try (Descriptor share = Descriptor.openRoot(root); Descriptor opened = share.openFolder(folder)) {
-            // An operator may have removed the empty quarantine.
-            FileStatus owned = share.has(ShareNames.QUARANTINE)
-                    ? FileStatus.of(share.child(ShareNames.QUARANTINE))
-                    : FileStatus.read(Path.of("/proc/self"));
-            var note = new FolderNote(opened, owned.uid());
-            if (note.lacksHeading() && !hasJobIn(root, folder)) {
-                throw new IOException("the note was emptied");
-            }
-            return note.findMissing(limit, isWanted);
-        } catch (NoSuchFileException _) {
-            return List.of();
-        }
-    }
+    
 
     /**
      * Returns whether the quarantine of any job has this folder. Such a job may have been killed while it wrote the
      * folder's note, which explains an empty one.
      */
-    private static boolean hasJobIn(Path root, String folder) throws IOException {
+    static boolean hasJobIn(Path root, String folder) throws IOException {
         try (Quarantine quarantine = find(root).orElse(null)) {
             if (quarantine != null) {
                 for (String job : quarantine.listJobs()) {
@@ -235,8 +215,8 @@ public final class Quarantine implements Closeable {
     }
 
     /** Deletes the note of a folder, given relative to the root, if all files that it lists are back. */
-    public void removeOutdatedNote(String folder) {
-        removeOutdatedNote(folder, /* evenIfEmpty= */ false);
+    public void removeOutdatedNote(String folder, MissingFiles missing) {
+        removeOutdatedNote(folder, missing, /* evenIfEmpty= */ false);
     }
 
     /**
@@ -245,11 +225,11 @@ public final class Quarantine implements Closeable {
      * @param evenIfEmpty true only for the job that writes the note; otherwise an empty note stays, so that a put-back
      *     can report that its list of files was lost
      */
-    private void removeOutdatedNote(String folder, boolean evenIfEmpty) {
+    void removeOutdatedNote(String folder, MissingFiles missing, boolean evenIfEmpty) {
         try (Descriptor opened = share.openFolder(folder)) {
             var note = new FolderNote(opened, jobs.status().uid());
-            if (evenIfEmpty || !note.lacksHeading()) {
-                note.deleteIfNothingIsMissing();
+            if (opened.has(ShareNames.NOTE) && (evenIfEmpty || !note.lacksHeading()) && !missing.anyIn(folder)) {
+                note.delete();
             }
         } catch (IOException _) {
             // The folder has no note of ours, or the note stays, which its text allows for.
@@ -257,12 +237,12 @@ public final class Quarantine implements Closeable {
     }
 
     /** Removes the empty folders below a job's folder, each after the outdated note of its folder on the share. */
-    void removeNotesAndEmptyFolders(String job) throws IOException {
+    void removeNotesAndEmptyFolders(String job, MissingFiles missing) throws IOException {
         Path top = jobs.child(job);
         Files.walkFileTree(top, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult postVisitDirectory(Path folder, @Nullable IOException failure) throws IOException {
-                removeOutdatedNote(FileNames.text(folder).substring(FileNames.text(top).length()),
+                removeOutdatedNote((FileNames.text(folder) + "/").substring(FileNames.text(top).length() + 1), missing,
                         /* evenIfEmpty= */ true);
                 if (!folder.equals(top)) {
                     deleteIfEmpty(folder);

@@ -1,9 +1,5 @@
 package io.spillway.transfer.job;
 
-import java.time.Instant;
-import java.util.Map;
-import java.util.Objects;
-
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.verdict.Assessment;
@@ -17,6 +13,9 @@ import io.spillway.transfer.Tally;
 import io.spillway.transfer.Tally.Count;
 import io.spillway.transfer.TransferRequest.Option;
 import io.spillway.transfer.job.TransferJob.Phase;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
 
 /** Assesses an import, offload or export from what its copy and its comparison have counted. */
 public final class CopyAssessment {
@@ -24,7 +23,7 @@ public final class CopyAssessment {
             Kind.ACL_UNKNOWN, CopyClaims.EXTENDED_ATTRIBUTES, Kind.EXTENDED_ATTRIBUTES, CopyClaims.HARD_LINK,
             Kind.HARD_LINK, CopyClaims.OWNER_NOT_SET, Kind.OWNER_NOT_SET, CopyClaims.SOURCE_ENCRYPTION,
             Kind.SOURCE_ENCRYPTION, CopyClaims.WITHHELD, Kind.WITHHELD, CopyClaims.UNVERIFIED, Kind.UNVERIFIED,
-            CopyClaims.MAYBE_DELETED, Kind.MAYBE_DELETED);
+            CopyClaims.MAYBE_DELETED, Kind.MAYBE_DELETED, CopyClaims.DOUBTFUL, Kind.DOUBTFUL);
 
     private CopyAssessment() {}
 
@@ -52,7 +51,9 @@ public final class CopyAssessment {
         long items = compared.get(Count.TOTAL).objects();
         var passed = new Result.Passed(ended, items, items);
         if (check.equals(CopyClaims.SOURCE_NOT_EMPTY)) {
-            return items + job.problems() > 0
+            // The plan of a put-back refuses a path that was never freed, so without excludes all its files are back.
+            boolean allBack = job.request().putBackPath().isPresent() && job.request().excludes().isEmpty();
+            return allBack || items + job.problems() > 0
                     ? passed
                     : new Result.Failed(job.request().source() + " holds nothing to copy; check its name, the excludes,"
                             + " and that it is mounted");

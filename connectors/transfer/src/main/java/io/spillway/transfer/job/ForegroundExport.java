@@ -1,16 +1,5 @@
 package io.spillway.transfer.job;
 
-import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
-
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -34,6 +23,16 @@ import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.job.TransferJob.Phase;
 import io.spillway.transfer.job.TransferJob.Progress;
 import io.spillway.transfer.job.TransferJob.Survey;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Runs an export on the caller's thread, for a command that has no appliance. It makes no plan and stores no job, and
@@ -65,9 +64,9 @@ public final class ForegroundExport {
         Bucket above = openBucket(parent, store, reads);
         Optional<ObjectKey> file = name.isEmpty() || above.hasFolder(name) ? Optional.empty() : above.key(name);
         export = file.isPresent() && above.current(file.get()).isPresent()
-                ? new FolderExport(parent, name, folder, allowed, above, throttle, level, clock)
+                ? new FolderExport(parent, name, folder, allowed, above, throttle, level, clock, Optional.empty())
                 : new FolderExport(request, "", folder, allowed, openBucket(request, store, reads), throttle, level,
-                        clock);
+                        clock, Optional.empty());
     }
 
     /** Whatever cannot be read counts as lost, because nothing would repair it while the command waits. */

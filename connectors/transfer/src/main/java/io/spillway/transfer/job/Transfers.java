@@ -1,11 +1,5 @@
 package io.spillway.transfer.job;
 
-import java.time.InstantSource;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
-
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.imports.ObjectImports;
@@ -38,6 +32,11 @@ import io.spillway.transfer.offload.FolderOffload;
 import io.spillway.transfer.offload.Selection;
 import io.spillway.transfer.s3.S3Import;
 import io.spillway.transfer.s3.S3Source;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Opens the transfer of a job on this node.
@@ -78,7 +77,8 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
             case Route.ToFolder(Folder folder) ->
                 new FolderExport(request, request.putBackPath().orElse(""), folder,
                         request.putBackPath().isPresent() ? putBackDestinations() : destinations, bucket, throttle,
-                        levels.current(), clock);
+                        levels.current(), clock, request.putBackPath()
+                                .map(_ -> freeJobs.openLedger(request.bucket(), request.prefix(), folder.path())));
             case Route.FromS3 s3 ->
                 new S3Import(request, new S3Source(s3, credentials, throttle), bucket, writer, forecast, throttle);
         };

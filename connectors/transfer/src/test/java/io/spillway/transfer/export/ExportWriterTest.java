@@ -1,20 +1,7 @@
 package io.spillway.transfer.export;
 
-import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteBuffer;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.name.ContainerName;
@@ -32,11 +19,24 @@ import io.spillway.line.pace.Ticker;
 import io.spillway.transfer.folder.FileMetadata;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.Libc;
+import io.spillway.transfer.free.ShareLedger;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class ExportWriterTest {
     @TempDir
@@ -179,7 +179,7 @@ class ExportWriterTest {
 
     @Test
     void aPutBackKeepsEvenAnOlderFileThatAppearsDuringABatch() throws Exception {
-        putBack = Optional.of(new PutBack(root, InstantSource.system()));
+        putBack = Optional.of(new PutBack(new ShareLedger(null, null, "", root.toString()), InstantSource.system()));
         try (ExportWriter writer = open()) {
             write(writer, "a");
             Files.setLastModifiedTime(Files.writeString(root.resolve("a"), "theirs"), FileTime.fromMillis(0));

@@ -1,24 +1,7 @@
 package io.spillway.transfer.free;
 
-import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.lang.foreign.Arena;
-import java.nio.channels.FileChannel;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileTime;
-import java.time.Clock;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.Base64;
-import java.util.HexFormat;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.job.JobRunner;
@@ -36,6 +19,26 @@ import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.folder.FileAcls;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.Xattrs;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.lang.foreign.Arena;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,14 +46,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 /** Users change the share between the check of a file and its move or deletion. */
 class QuarantineTest {
     private Path root;
     private Path outside;
     private Share share;
+    private Format26Notes notes;
     private FreeJob job;
     private Quarantine quarantine;
     private CheckedFile file;
@@ -62,6 +63,7 @@ class QuarantineTest {
         file = new CheckedFile("a/file",
                 FileStatus.of(Files.writeString(Files.createDirectories(root.resolve("a")).resolve("file"), "old")));
         share = Share.at(root);
+        notes = new Format26Notes(root);
         job = new FreeJob("job",
                 new FreeRequest(new TransferRequest.Folder(root.toString(), AllowedFolders.inode(root), false),
                         AccountName.DEFAULT,
@@ -77,6 +79,12 @@ class QuarantineTest {
     @AfterEach
     void close() throws IOException {
         quarantine.close();
+    }
+
+    private List<FreedFile> findMissing() throws IOException {
+        List<FreedFile> missing = new ArrayList<>();
+        assertThat(notes.visitMissing("a/", missing::add)).isTrue();
+        return missing.stream().distinct().toList();
     }
 
     private Path moveIn() throws IOException {
@@ -98,6 +106,7 @@ class QuarantineTest {
         Files.move(newer, root.resolve("a/file"), StandardCopyOption.ATOMIC_MOVE);
         assertThat(moveIn()).doesNotExist();
         assertThat(file.result().outcome()).isEqualTo(Outcome.CHANGED);
+        quarantine.removeOutdatedNote("a/", notes::listsMissingFile);
         assertThat(root.resolve("a").toFile().list()).containsExactly("file");
     }
 
@@ -145,7 +154,7 @@ class QuarantineTest {
         assertThat(moved).doesNotExist();
         assertThat(place).hasContent("old");
 
-        quarantine.removeNotesAndEmptyFolders("job");
+        quarantine.removeNotesAndEmptyFolders("job", notes::listsMissingFile);
         assertThat(root.resolve("a").toFile().list()).as("a later attempt removes the note").containsExactly("file");
     }
 
@@ -163,14 +172,14 @@ class QuarantineTest {
         moveIn();
         Path note = root.resolve("a/" + ShareNames.NOTE);
         Files.writeString(note, Files.readString(note).replace("bytes)", "bytes) needed by Monday"));
-        assertThat(Quarantine.findMissing(root, "a/", 10, _ -> true)).extracting(FreedFile::name)
+        assertThat(findMissing()).extracting(FreedFile::name)
                 .containsExactly("file");
     }
 
     /** Frees the file for good, ends the job and returns the note. */
     private Path free() throws IOException {
         Files.delete(moveIn());
-        quarantine.removeNotesAndEmptyFolders("job");
+        quarantine.removeNotesAndEmptyFolders("job", notes::listsMissingFile);
         quarantine.removeJob("job");
         return root.resolve("a/" + ShareNames.NOTE);
     }
@@ -184,8 +193,8 @@ class QuarantineTest {
     void aReindentedEntryStillCounts() throws IOException {
         Path note = free();
         Files.writeString(note, Files.readString(note).replace("  - ", "- "));
-        quarantine.removeOutdatedNote("a/");
-        assertThat(Quarantine.findMissing(root, "a/", 10, _ -> true)).extracting(FreedFile::name)
+        quarantine.removeOutdatedNote("a/", notes::listsMissingFile);
+        assertThat(findMissing()).extracting(FreedFile::name)
                 .containsExactly("file");
     }
 
@@ -194,9 +203,9 @@ class QuarantineTest {
     void aNoteThatWasCutAfterItsFileLeftIsKeptAndReported(String rest) throws IOException {
         Path note = free();
         cutBefore(rest, note);
-        quarantine.removeOutdatedNote("a/");
+        quarantine.removeOutdatedNote("a/", notes::listsMissingFile);
         assertThat(note).exists();
-        assertThatThrownBy(() -> Quarantine.findMissing(root, "a/", 10, _ -> true)).hasMessageContaining("the note");
+        assertThatThrownBy(() -> findMissing()).hasMessageContaining("the note");
     }
 
     @ParameterizedTest
@@ -204,13 +213,13 @@ class QuarantineTest {
     void aNoteThatAKillCutHindersNeitherPutBackNorCancelNorResume(String rest) throws IOException {
         Path note = root.resolve("a/" + ShareNames.NOTE);
         killDuringAppend(rest, note);
-        assertThat(Quarantine.findMissing(root, "a/", 10, _ -> true)).isEmpty();
-        quarantine.removeNotesAndEmptyFolders("job");
+        assertThat(findMissing()).isEmpty();
+        quarantine.removeNotesAndEmptyFolders("job", notes::listsMissingFile);
         assertThat(note).doesNotExist();
 
         killDuringAppend(rest, note);
         free();
-        assertThat(Quarantine.findMissing(root, "a/", 10, _ -> true)).extracting(FreedFile::name)
+        assertThat(findMissing()).extracting(FreedFile::name)
                 .containsExactly("file");
     }
 
@@ -223,10 +232,10 @@ class QuarantineTest {
         Files.setLastModifiedTime(note, FileTime.from(Instant.now().minusSeconds(60)));
         Files.writeString(root.resolve("a/file"), "old");
 
-        quarantine.removeOutdatedNote("a/");
+        quarantine.removeOutdatedNote("a/", notes::listsMissingFile);
 
         assertThat(note).exists();
-        assertThatThrownBy(() -> Quarantine.findMissing(root, "a/", 10, _ -> true)).hasMessageContaining("cut short");
+        assertThatThrownBy(() -> findMissing()).hasMessageContaining("cut short");
     }
 
     private void killDuringAppend(String rest, Path note) throws IOException {
@@ -239,7 +248,7 @@ class QuarantineTest {
     void theAdviceForANoteWithOtherLineEndsIsToRepairIt() throws IOException {
         Path note = free();
         Files.writeString(note, Files.readString(note).replace("\n", "\r\n"));
-        assertThatThrownBy(() -> Quarantine.findMissing(root, "a/", 10, _ -> true))
+        assertThatThrownBy(() -> findMissing())
                 .hasMessageMatching(".*repair.*rename it only if.*");
     }
 
@@ -262,7 +271,7 @@ class QuarantineTest {
     void filesWithoutAnOpenJobHaveAnAlarmUntilTheyLeave() throws Exception {
         var state = new StateStore.InMemoryStateStore();
         var granted = new AllowedFolders("free.folders", () -> List.of(root), List::of);
-        var jobs = new FreeJobs(null, null, null, new FreeAccess(granted, granted), null, new FreedSpace(state),
+        var jobs = new FreeJobs(null, null, null, null, null, new FreeAccess(granted, granted), null, new FreedSpace(state),
                 new JobRunner.Host(state, () -> true, Clock.systemUTC()), null);
         var alarms = new AlarmBook(Clock.systemUTC());
         var watch = new QuarantineWatch(jobs, alarms);
@@ -298,7 +307,7 @@ class QuarantineTest {
     void theAlarmEndsWhenTheShareIsEmptied() throws Exception {
         var state = new StateStore.InMemoryStateStore();
         var granted = new AllowedFolders("free.folders", () -> List.of(root), List::of);
-        var jobs = new FreeJobs(null, null, null, new FreeAccess(granted, granted), null, new FreedSpace(state),
+        var jobs = new FreeJobs(null, null, null, null, null, new FreeAccess(granted, granted), null, new FreedSpace(state),
                 new JobRunner.Host(state, () -> true, Clock.systemUTC()), null);
         var alarms = new AlarmBook(Clock.systemUTC());
         var watch = new QuarantineWatch(jobs, alarms);
@@ -327,7 +336,7 @@ class QuarantineTest {
             note.setLength(8L << 30);
         }
 
-        assertThatThrownBy(() -> Quarantine.findMissing(root, "a/", 10, _ -> true)).hasMessageContaining("edited");
+        assertThatThrownBy(() -> findMissing()).hasMessageContaining("edited");
     }
 
     @Test
@@ -335,7 +344,7 @@ class QuarantineTest {
         var last = new CheckedFile("a/last", FileStatus.of(Files.writeString(root.resolve("a/last"), "old")));
         quarantine.moveIn(job, "a/", List.of(file, last), share, Instant.EPOCH);
 
-        assertThat(Quarantine.findMissing(root, "a/", 1, "last"::equals)).extracting(FreedFile::name)
+        assertThat(findMissing().subList(findMissing().size() - 1, findMissing().size())).extracting(FreedFile::name)
                 .containsExactly("last");
     }
 

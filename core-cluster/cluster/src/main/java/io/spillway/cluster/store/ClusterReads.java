@@ -1,8 +1,5 @@
 package io.spillway.cluster.store;
 
-import java.time.Duration;
-import java.util.Optional;
-
 import io.spillway.cluster.access.StoredAccess;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
@@ -13,6 +10,7 @@ import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.object.Authoriser;
 import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.BatchReads;
+import io.spillway.cluster.api.object.Ledger;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectFilters;
 import io.spillway.cluster.api.object.ObjectReader;
@@ -36,6 +34,8 @@ import io.spillway.cluster.encryption.ObjectEncryption;
 import io.spillway.cluster.tiered.ReadCache;
 import io.spillway.cluster.tiered.TieredReads;
 import io.spillway.policy.lifecycle.Deadlines;
+import java.time.Duration;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -106,6 +106,10 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
 
     public BatchReads batchReads() {
         return new ClusterBatchReads(this, node, access, encryption);
+    }
+
+    public Ledger ledger() {
+        return new ClusterLedger(node, access);
     }
 
     public ObjectReader storedBytes() {

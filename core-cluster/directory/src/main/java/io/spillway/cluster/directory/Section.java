@@ -1,12 +1,5 @@
 package io.spillway.cluster.directory;
 
-import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
-
 import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.change.ChangeLog.Mark;
 import io.spillway.cluster.api.encryption.Envelope;
@@ -25,6 +18,12 @@ import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A batch of site replication: a container's changes between two change log positions. It carries the current state of
@@ -83,7 +82,8 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
 
     /** The lowest format level at which a site can store all of it. */
     public FormatLevel minimumLevel() {
-        if (showAt.isPresent()) {
+        if (showAt.isPresent() || items.stream()
+                .anyMatch(item -> item instanceof Item.Version version && version.head().lock().freed().isPresent())) {
             return FormatLevel.V27;
         }
         if (omitsAfter.isPresent() || encrypted()

@@ -1,15 +1,11 @@
 package io.spillway.cluster.directory;
 
-import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
-import java.util.Optional;
-
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.Ledger;
 import io.spillway.cluster.api.transition.Candidates.Review;
 import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.cluster.api.transition.Intent;
@@ -24,6 +20,10 @@ import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.PackEntry;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 
 /** What policies do to versions: reviews, expiry, and moves to and from targets. */
 public sealed interface TieringCommand extends ContainerCommand {
@@ -74,6 +74,18 @@ public sealed interface TieringCommand extends ContainerCommand {
         @Override
         public FormatLevel minimumLevel() {
             return FormatLevel.V25;
+        }
+    }
+
+    /** Does what {@link Ledger#update} says. Returns {@link Outcome.Moved}. */
+    record UpdateLedger(ContainerRef container, List<Ledger.Change> changes) implements TieringCommand {
+        public UpdateLedger {
+            changes = List.copyOf(changes);
+        }
+
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V27;
         }
     }
 

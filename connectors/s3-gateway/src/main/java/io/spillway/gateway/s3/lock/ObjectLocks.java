@@ -1,8 +1,5 @@
 package io.spillway.gateway.s3.lock;
 
-import java.io.IOException;
-import java.time.Period;
-
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectLock.Bypass;
 import io.spillway.cluster.api.object.ObjectLock.Change;
@@ -15,6 +12,8 @@ import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
 import io.spillway.gateway.s3.xml.XmlOutput;
+import java.io.IOException;
+import java.time.Period;
 
 /** Gets and puts a bucket's lock configuration, and the retention and the legal hold of an object. */
 public final class ObjectLocks {
@@ -78,7 +77,7 @@ public final class ObjectLocks {
 
     private ObjectLock readLock(S3Call call) throws S3Exception, ObjectStoreException {
         ObjectStat stat = store.stat(call.context(), call.object());
-        if (stat.lock().equals(ObjectLock.NONE) && store.objectLock(call.systemContext(), call.bucket()).isEmpty()) {
+        if (!stat.lock().needsObjectLock() && store.objectLock(call.systemContext(), call.bucket()).isEmpty()) {
             throw new ObjectStoreException.NotLocking();
         }
         return stat.lock();

@@ -1,9 +1,9 @@
 package io.spillway.cluster.api.alarm;
 
-import java.util.Arrays;
-
 import static io.spillway.cluster.api.alarm.AlarmNotice.Severity.CRITICAL;
 import static io.spillway.cluster.api.alarm.AlarmNotice.Severity.WARNING;
+
+import java.util.Arrays;
 
 /**
  * The catalogue of alarms. Each kind has a severity, a subject, the dashboard's page on which to act, an effect and a
@@ -220,6 +220,9 @@ public enum AlarmKind {
     SHARE_QUARANTINE(WARNING, "quarantine of share $1", "/offload",
             "files of share $1 are hidden from their users, and no job will return them",
             "Free the share again, or move the files out by hand; do not delete them"),
+    SHARE_LEDGER(WARNING, "ledger of share $1", "/offload",
+            "files that an earlier release freed from $1 are not in the ledger, so rules and clients can destroy them",
+            "Mount the share on the leader, and plan a put-back of it"),
     TRANSFER(WARNING, "transfer $1", "/transfers/$1",
             "$0 is blocked", "Correct the cause; it resumes automatically"),
     WEBHOOK_MISSED_EVENTS(WARNING, "webhook $1, missed events", "/settings/webhooks",

@@ -9,13 +9,32 @@ import java.util.Optional;
  * thus versioning, enabled. It is unrelated to a policy's {@code hold}.
  *
  * @param hold empty if a legal hold was never set
+ * @param freed set by the appliance alone, and in buckets without Object Lock too; clients never see it
  */
-public record ObjectLock(Optional<Retention> retention, Optional<LegalHold> hold) {
+public record ObjectLock(Optional<Retention> retention, Optional<LegalHold> hold, Optional<LedgerEntry> freed) {
     public static final ObjectLock NONE = new ObjectLock(Optional.empty(), Optional.empty());
 
-    /** When the version can be removed as far as its dates say; {@link Instant#MAX} while there is a legal hold. */
+    public ObjectLock(Optional<Retention> retention, Optional<LegalHold> hold) {
+        this(retention, hold, Optional.empty());
+    }
+
+    public ObjectLock withLedgerEntry(Optional<LedgerEntry> entry) {
+        return new ObjectLock(retention, hold, entry);
+    }
+
+    /** Returns whether it has a term that only a bucket with Object Lock can hold. */
+    public boolean needsObjectLock() {
+        return retention.isPresent() || hold.isPresent();
+    }
+
+    /** Returns whether the ledger forbids destroying the version. */
+    public boolean guardsFreedFile() {
+        return freed.filter(entry -> !entry.deletable()).isPresent();
+    }
+
+    /** Returns when the version can be removed, which is {@link Instant#MAX} under a legal hold or the ledger's guard. */
     public Instant until() {
-        return hold.filter(LegalHold.ON::equals).isPresent()
+        return hold.filter(LegalHold.ON::equals).isPresent() || guardsFreedFile()
                 ? Instant.MAX
                 : retention.map(Retention::until).orElse(Instant.MIN);
     }

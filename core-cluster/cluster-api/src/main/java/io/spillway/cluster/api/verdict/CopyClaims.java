@@ -16,6 +16,8 @@ public final class CopyClaims {
     public static final Check UNVERIFIED = loss("unverified", "all bytes match a checksum of the source");
     public static final Check MAYBE_DELETED = loss("maybe-deleted", "every file existed at the exported moment");
 
+    public static final Check DOUBTFUL = loss("doubtful", "every file that may have been freed is back");
+
     public static final Claim IMPORTED = Claim.of("imported", "the copy matches the source", "the copy is incomplete",
             JobClaims.ENDED, SOURCE_NOT_EMPTY, COMPARED, STORED_DATA, ACL, EXTENDED_ATTRIBUTES, SOURCE_ENCRYPTION,
             WITHHELD, UNVERIFIED);
@@ -26,6 +28,10 @@ public final class CopyClaims {
     public static final Claim EXPORTED = Claim.of("exported", "the copy matches the source", "the copy is incomplete",
             JobClaims.ENDED, SOURCE_NOT_EMPTY, COMPARED, ACL, ACL_UNKNOWN, EXTENDED_ATTRIBUTES, HARD_LINK,
             OWNER_NOT_SET, MAYBE_DELETED);
+
+    public static final Claim PUT_BACK = Claim.of("put-back", "every freed file is accounted for",
+            "the put-back is incomplete", JobClaims.ENDED, SOURCE_NOT_EMPTY, COMPARED, DOUBTFUL, ACL, ACL_UNKNOWN,
+            EXTENDED_ATTRIBUTES, HARD_LINK, OWNER_NOT_SET);
 
     public static final Check BACKUP_USABLE = Check.of("backup-usable",
             "the backup is the nearest one, and shows a single moment");

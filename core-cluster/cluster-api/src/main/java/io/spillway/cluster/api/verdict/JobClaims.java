@@ -35,7 +35,8 @@ public final class JobClaims {
         return switch (kind) {
             case "import" -> CopyClaims.IMPORTED;
             case "offload" -> CopyClaims.OFFLOADED;
-            case "export", "put-back" -> CopyClaims.EXPORTED;
+            case "export" -> CopyClaims.EXPORTED;
+            case "put-back" -> CopyClaims.PUT_BACK;
             case "audit" -> AuditClaims.AUDIT_DONE;
             case "recovery-test" -> AuditClaims.RECOVERY_TESTED;
             case "catch-up" -> SiteClaims.CAUGHT_UP;

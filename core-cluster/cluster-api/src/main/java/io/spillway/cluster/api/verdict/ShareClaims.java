@@ -16,5 +16,8 @@ public final class ShareClaims {
             "the share is not ready to be freed", EXCLUDES_MATCH, READS_RECORDED, ATTRIBUTES_VISIBLE,
             ATTRIBUTES_RESTORABLE);
 
+    /** The name under which an operator accepts that the only copies of freed files may be destroyed. */
+    public static final String FREED_FILES = "freed-files";
+
     private ShareClaims() {}
 }

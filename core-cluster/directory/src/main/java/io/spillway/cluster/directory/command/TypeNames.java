@@ -1,8 +1,5 @@
 package io.spillway.cluster.directory.command;
 
-import java.util.List;
-import java.util.Map;
-
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
@@ -22,6 +19,8 @@ import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.StreamCommand;
 import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.UpkeepCommand;
+import java.util.List;
+import java.util.Map;
 
 /** The stored name of each subtype of a sealed type. A name is never changed or reused. */
 final class TypeNames {
@@ -70,6 +69,7 @@ final class TypeNames {
             Map.entry(TieringCommand.NoteRestore.class, "restore-event"),
             Map.entry(TieringCommand.CountReads.class, "read-counts"),
             Map.entry(TieringCommand.RetainVersions.class, "retain-versions"),
+            Map.entry(TieringCommand.UpdateLedger.class, "update-ledger"),
             Map.entry(TieringCommand.Stay.class, "stay"),
             Map.entry(TieringCommand.ChangeStoragePolicy.class, "storage-policy"),
             Map.entry(TieringCommand.NoteReview.class, "review"),

@@ -1,9 +1,5 @@
 package io.spillway.cluster.directory.container;
 
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
-
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
@@ -53,6 +49,7 @@ import io.spillway.cluster.directory.container.site.DivergentReplay;
 import io.spillway.cluster.directory.container.site.DivergentTable;
 import io.spillway.cluster.directory.container.site.ReplicationCommands;
 import io.spillway.cluster.directory.container.version.FileTimeTable;
+import io.spillway.cluster.directory.container.version.LedgerEntries;
 import io.spillway.cluster.directory.container.version.ObjectCommands;
 import io.spillway.cluster.directory.container.version.Renames;
 import io.spillway.cluster.directory.container.version.UploadCommands;
@@ -60,6 +57,9 @@ import io.spillway.cluster.directory.container.version.VersionLock;
 import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.container.version.WriteTable;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 
 /** Dispatches each container command, and refuses those that the container's state does not allow. */
 public final class ContainerApplier {
@@ -151,6 +151,7 @@ public final class ContainerApplier {
             case TieringCommand.NoteRestore restore -> ChangeTable.noteRestore(tx, restore);
             case TieringCommand.CountReads reads -> ReadTable.countReads(tx, reads);
             case TieringCommand.RetainVersions retain -> VersionLock.retainVersions(tx, retain);
+            case TieringCommand.UpdateLedger update -> LedgerEntries.update(tx, update);
             case TieringCommand.Stay stay -> tx.inBatch(() -> VersionTable.exemptFromRules(tx, stay));
             case TieringCommand.ChangeStoragePolicy change -> VersionTable.changeStoragePolicy(tx, change);
             case TieringCommand.NoteReview(_, Review review) -> ReviewTable.store(tx, review);
@@ -246,6 +247,7 @@ public final class ContainerApplier {
         return switch (command) {
             case StreamCommand.ApplyDivergent _,ObjectCommand.MoveObject _,ObjectCommand.ImportObjects _ -> true;
             case ObjectCommand.ImportPack _,ObjectCommand.ImportRemote _ -> true;
+            case TieringCommand.UpdateLedger _ -> true;
             case TieringCommand.CommitRecalls _ -> false;
             case HistoryCommand.RecreateFile _,HistoryCommand.ReopenFile _,HistoryCommand.PurgeHistory _ -> false;
             case HistoryCommand _ -> true;

@@ -1,11 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-
 import io.spillway.cluster.api.account.ContainerQuota;
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.change.ContainerRef;
@@ -42,10 +36,16 @@ import io.spillway.cluster.directory.UpkeepCommand.CorrectUsage;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.container.setting.ContainerSettings;
+import io.spillway.cluster.directory.container.version.LedgerEntries;
 import io.spillway.cluster.directory.container.version.LockedWalk;
 import io.spillway.cluster.directory.engine.adapter.DirectoryMetachunks;
 import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import io.spillway.policy.lifecycle.Deadlines;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /** The directory queries that read a bucket's file, possibly on another node. */
 public abstract sealed class BucketQueries extends RootQueries permits DirectoryEngine {
@@ -92,11 +92,12 @@ public abstract sealed class BucketQueries extends RootQueries permits Directory
         return router.read(container, reads -> reads.quota());
     }
 
-    /** Returns any object of the account with a locked version. Scans every version in buckets with Object Lock. */
+    /** Returns any object of the account with a locked version. Scans every version in buckets with Object Lock or a ledger. */
     public Optional<ObjectRef> lockedObject(AccountName account) throws ObjectStoreException {
         for (ContainerEntry container : containersOf(account)) {
             LockedWalk walk = new LockedWalk(router.time().now(), router.time().passed());
-            boolean locks = objectLockSettings(container.ref()).isPresent();
+            boolean locks = objectLockSettings(container.ref()).isPresent()
+                    || router.read(container.ref(), ContainerReads::documents).containsKey(LedgerEntries.DOCUMENT);
             while (locks && !walk.isOver()) {
                 Optional<ObjectKey> locked = router.read(container.ref(), reads -> reads.locked(walk));
                 if (locked.isPresent()) {

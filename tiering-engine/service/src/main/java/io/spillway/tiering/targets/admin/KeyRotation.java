@@ -1,13 +1,5 @@
 package io.spillway.tiering.targets.admin;
 
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.Supplier;
-
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
@@ -24,6 +16,13 @@ import io.spillway.tiering.TierException;
 import io.spillway.tiering.keys.TargetKeys;
 import io.spillway.tiering.targets.OpenTargets;
 import io.spillway.tiering.targets.TargetRequest;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /** Rotates and destroys encryption keys, including their wrapped copies in targets. */
 public final class KeyRotation {
@@ -201,8 +200,8 @@ public final class KeyRotation {
         if (kept.isPresent()) {
             throw new TierException("nothing was destroyed: account " + account + " has locked objects, such as "
                     + kept.get().container() + "/" + kept.get().key()
-                    + ", which S3 object lock protects. Try again when the retention is over or the legal hold is"
-                    + " removed (spillway object explain shows them)");
+                    + ", which S3 object lock or the ledger of freed files protects. Try again when the retention is over,"
+                    + " the legal hold is removed or their deletion is allowed (spillway object explain shows them)");
         }
         if (!keys.damagedFiles().isEmpty()) {
             throw new TierException(

@@ -1,9 +1,5 @@
 package io.spillway.cluster.directory.container.setting;
 
-import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
-
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.registry.ContainerDocuments;
 import io.spillway.cluster.directory.FileCommand;
@@ -13,6 +9,9 @@ import io.spillway.cluster.directory.StreamCommand;
 import io.spillway.cluster.directory.container.ContainerSchema;
 import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /** The container's settings documents, one of each kind. A file below level 24 has none. */
 public final class SettingTable {
@@ -44,7 +43,7 @@ public final class SettingTable {
         return finish(tx);
     }
 
-    private static void put(Transaction tx, String kind, Optional<String> document) {
+    public static void put(Transaction tx, String kind, Optional<String> document) {
         tx.header().newDocuments = true;
         tx.file().update("DELETE FROM setting WHERE kind=?", kind);
         document.ifPresent(text -> insert(tx, kind, text));

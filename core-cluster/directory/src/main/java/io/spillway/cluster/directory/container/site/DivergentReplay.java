@@ -1,8 +1,5 @@
 package io.spillway.cluster.directory.container.site;
 
-import java.util.Map;
-import java.util.Optional;
-
 import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.Origin;
@@ -25,10 +22,13 @@ import io.spillway.cluster.directory.container.setting.LifecycleTable;
 import io.spillway.cluster.directory.container.setting.NotificationTable;
 import io.spillway.cluster.directory.container.setting.SettingTable;
 import io.spillway.cluster.directory.container.setting.TagTable;
+import io.spillway.cluster.directory.container.version.LedgerEntries;
 import io.spillway.cluster.directory.container.version.ObjectCommands;
 import io.spillway.cluster.directory.container.version.VersionLock;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionTable;
+import java.util.Map;
+import java.util.Optional;
 
 /** Applies a former primary's unreplicated metadata change at the primary, as a new change that is replicated. */
 public final class DivergentReplay {
@@ -86,7 +86,12 @@ public final class DivergentReplay {
         change.stays().ifPresent(until -> Exemptions.extend(tx, row, until));
         VersionLock stronger = row.value().lock().withStricterTerms(tx, head.lock());
         if (!stronger.terms().equals(row.value().lock().terms())) {
-            enableLocking(tx, ObjectLock.Settings.NO_DEFAULT_RETENTION);
+            if (stronger.terms().needsObjectLock()) {
+                enableLocking(tx, ObjectLock.Settings.NO_DEFAULT_RETENTION);
+            }
+            if (stronger.terms().freed().isPresent()) {
+                LedgerEntries.keepVersions(tx);
+            }
             row.withValue(tx, row.value().withLock(stronger)).update(tx);
             tx.recordChange(Change.Kind.LOCK, row);
         }
@@ -123,7 +128,11 @@ public final class DivergentReplay {
         header.maxObjects = settings.mostObjects().orElse(null);
         header.maxBytes = settings.mostBytes().orElse(null);
         TagTable.replace(tx, settings.tags());
+        boolean hasLedger = LedgerEntries.mustKeepVersions(tx);
         SettingTable.replace(tx, settings.documents().orElse(Map.of()));
+        if (hasLedger) {
+            LedgerEntries.keepVersions(tx);
+        }
         if (!settings.lifecycle().equals(LifecycleTable.find(tx.file()))) {
             Outcome _ = LifecycleTable.store(tx, settings.lifecycle());
         }

@@ -1,12 +1,5 @@
 package io.spillway.cluster.directory.container.site;
 
-import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.TreeMap;
-
 import io.spillway.cluster.api.change.ChangeLog.Mark;
 import io.spillway.cluster.api.digest.Digests;
 import io.spillway.cluster.directory.Section.Check;
@@ -15,9 +8,16 @@ import io.spillway.cluster.directory.container.Header;
 import io.spillway.cluster.directory.container.Ids;
 import io.spillway.cluster.directory.container.KeyRange;
 import io.spillway.cluster.directory.container.version.ExtrasCodec;
+import io.spillway.cluster.directory.container.version.LedgerEntries;
 import io.spillway.cluster.directory.container.version.Listings;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.sqlite.Database;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * A digest of consecutive version slots, which is equal at two sites if everything that clients see is equal. It covers
@@ -115,6 +115,7 @@ public final class SlotDigest {
         add(Ids.utf8(value.policy()));
         add(Ids.utf8(value.lock().terms().retention().map(retention -> retention.mode().name()).orElse("")));
         add(Ids.utf8(value.lock().terms().hold().map(Enum::name).orElse("")));
+        value.lock().terms().freed().ifPresent(entry -> add(LedgerEntries.encode(entry)));
         new TreeMap<>(value.tags().pairs()).forEach((name, text) -> {
             add(Ids.utf8(name));
             add(Ids.utf8(text));

@@ -1,13 +1,8 @@
 package io.spillway.cluster.directory.container.version;
 
-import java.nio.ByteBuffer;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.util.List;
-import java.util.Optional;
-
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.LedgerEntry;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectLock.Bypass;
 import io.spillway.cluster.api.object.ObjectLock.LegalHold;
@@ -21,6 +16,11 @@ import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.container.history.VersionGaps;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * A version's stored Object Lock, and the rules for setting and enforcing it. A retention ends only when log time
@@ -30,26 +30,37 @@ import io.spillway.cluster.directory.container.history.VersionGaps;
  */
 public record VersionLock(ObjectLock terms, long ends) {
     public static final VersionLock NONE = new VersionLock(ObjectLock.NONE, Long.MIN_VALUE);
-    /** The encoded size of a lock in a version's row. */
-    static final int ENCODED_BYTES = 2 + 2 * Long.BYTES;
+    /** The encoded size of a lock in a version's row, without a ledger entry. */
+    private static final int ENCODED_BYTES = 2 + 2 * Long.BYTES;
+    /** This bit of the hold's byte means that a ledger entry follows the lock. */
+    private static final int FREED_FLAG = 0x10;
     private static final List<Mode> MODES = List.of(Mode.GOVERNANCE, Mode.COMPLIANCE);
     private static final List<LegalHold> HOLDS = List.of(LegalHold.OFF, LegalHold.ON);
 
     static VersionLock read(ByteBuffer value) {
         int mode = value.get();
-        int hold = value.get();
+        int flags = value.get();
+        int hold = flags & ~FREED_FLAG;
         Instant until = Instant.ofEpochMilli(value.getLong());
+        long ends = value.getLong();
         return new VersionLock(new ObjectLock(
                 mode == 0 ? Optional.empty() : Optional.of(new Retention(MODES.get(mode - 1), until)),
-                hold == 0 ? Optional.empty() : Optional.of(HOLDS.get(hold - 1))), value.getLong());
+                hold == 0 ? Optional.empty() : Optional.of(HOLDS.get(hold - 1)),
+                flags == hold ? Optional.empty() : Optional.of(LedgerEntries.read(value))), ends);
     }
 
-    void write(ByteBuffer value) {
+    byte[] encode() {
         int mode = terms.retention().map(retention -> MODES.indexOf(retention.mode()) + 1).orElse(0);
         int hold = terms.hold().map(given -> HOLDS.indexOf(given) + 1).orElse(0);
-        value.put((byte) mode).put((byte) hold)
+        byte[] entry = terms.freed().map(LedgerEntries::encode).orElseGet(() -> new byte[0]);
+        return ByteBuffer.allocate(ENCODED_BYTES + entry.length).put((byte) mode)
+                .put((byte) (hold | (terms.freed().isPresent() ? FREED_FLAG : 0)))
                 .putLong(terms.retention().map(retention -> retention.until().toEpochMilli()).orElse(0L))
-                .putLong(ends);
+                .putLong(ends).put(entry).array();
+    }
+
+    VersionLock withLedgerEntry(Optional<LedgerEntry> entry) {
+        return new VersionLock(terms.withLedgerEntry(entry), ends);
     }
 
     /** Returns whether the lock forbids deleting the version without a bypass. */
@@ -61,6 +72,10 @@ public record VersionLock(ObjectLock terms, long ends) {
     Optional<Refusal> findRefusal(Transaction tx, Bypass bypass) {
         if (hasLegalHold()) {
             return Optional.of(new Refusal.Locked("it is under a legal hold"));
+        }
+        if (terms.guardsFreedFile()) {
+            return Optional.of(new Refusal.Locked("it is the only copy of a file that was freed from a share; an operator"
+                    + " can put the file back, or run spillway bucket ledger allow-deletion"));
         }
         return activeRetention(tx, bypass).map(retention -> retentionRefusal(tx, retention));
     }
@@ -91,7 +106,7 @@ public record VersionLock(ObjectLock terms, long ends) {
 
     /** Returns why the requested lock cannot be set, if it cannot. */
     static Optional<Refusal> findRefusal(Transaction tx, ObjectLock asked) {
-        if (asked.equals(ObjectLock.NONE)) {
+        if (!asked.needsObjectLock()) {
             return Optional.empty();
         }
         if (tx.header().locking == null) {
@@ -106,13 +121,17 @@ public record VersionLock(ObjectLock terms, long ends) {
     /** Returns a new version's lock: the requested one, with the container's default retention as a fallback. */
     public static VersionLock ofNew(Transaction tx, ObjectLock asked) {
         ObjectLock.Settings settings = tx.header().locking;
+        // Only a version that is written again, after a salvage or a failover, brings a ledger entry.
+        if (asked.freed().isPresent()) {
+            LedgerEntries.keepVersions(tx);
+        }
         if (settings == null) {
-            return NONE;
+            return asked.freed().isPresent() ? NONE.withLedgerEntry(asked.freed()) : NONE;
         }
         Optional<Retention> retention = asked.retention().or(() -> settings.retention().map(byDefault -> new Retention(
                 byDefault.mode(),
                 Instant.ofEpochMilli(tx.clock()).atOffset(ZoneOffset.UTC).plus(byDefault.period()).toInstant())));
-        return new VersionLock(new ObjectLock(retention, asked.hold()), retentionEndInSafeTime(tx, retention));
+        return new VersionLock(new ObjectLock(retention, asked.hold(), asked.freed()), retentionEndInSafeTime(tx, retention));
     }
 
     /** Returns a replicated version's lock. This site measures the elapsed time itself. */
@@ -122,13 +141,14 @@ public record VersionLock(ObjectLock terms, long ends) {
                 : new VersionLock(terms, retentionEndInSafeTime(tx, terms.retention()));
     }
 
-    /** Returns the weakest lock that honours both: any legal hold, the stricter mode and the later date. */
+    /** Returns the weakest lock that honours both: any legal hold and ledger entry, the stricter mode and the later date. */
     public VersionLock withStricterTerms(Transaction tx, ObjectLock other) {
         Optional<Retention> theirs = other.retention().filter(given -> given.until().toEpochMilli() > tx.clock());
         Optional<Retention> retention = theirs
                 .map(given -> activeRetention(tx, Bypass.NONE).map(own -> stricterRetention(own, given)).orElse(given))
                 .or(terms::retention);
-        return new VersionLock(new ObjectLock(retention, other.hold().filter(LegalHold.ON::equals).or(terms::hold)),
+        return new VersionLock(new ObjectLock(retention, other.hold().filter(LegalHold.ON::equals).or(terms::hold),
+                terms.freed().or(other::freed)),
                 Math.max(ends, retentionEndInSafeTime(tx, theirs)));
     }
 
@@ -159,10 +179,10 @@ public record VersionLock(ObjectLock terms, long ends) {
                     return new Outcome.Refused(new Refusal.Locked(
                             "it is under a legal hold, which only a key that may bypass governance takes away"));
                 }
-                after = new VersionLock(new ObjectLock(before.terms.retention(), Optional.of(hold)), before.ends);
+                after = new VersionLock(new ObjectLock(before.terms.retention(), Optional.of(hold), before.terms.freed()), before.ends);
             }
             case ObjectLock.Change.Retain(Optional<Retention> retention) -> {
-                ObjectLock terms = new ObjectLock(retention, before.terms.hold());
+                ObjectLock terms = new ObjectLock(retention, before.terms.hold(), before.terms.freed());
                 Optional<Refusal> refusal = findRefusal(tx, terms)
                         .or(() -> before.refuseWeakening(tx, retention, command.bypass()));
                 if (refusal.isPresent()) {
@@ -224,6 +244,10 @@ public record VersionLock(ObjectLock terms, long ends) {
         if (tx.header().locking != null && versioning != Versioning.ENABLED) {
             return new Outcome.Refused(new Refusal.WrongVersioning("An Object Lock configuration is present on this"
                     + " bucket, so the versioning state cannot be changed."));
+        }
+        if (versioning != Versioning.ENABLED && LedgerEntries.mustKeepVersions(tx)) {
+            return new Outcome.Refused(new Refusal.WrongVersioning("Files were freed from a share into this bucket, and"
+                    + " an overwrite would destroy their only copies, so the versioning state cannot be changed."));
         }
         VersionGaps.noteVersioning(tx, versioning);
         tx.recordSettings();

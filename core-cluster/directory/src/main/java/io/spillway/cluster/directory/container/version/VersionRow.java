@@ -1,5 +1,15 @@
 package io.spillway.cluster.directory.container.version;
 
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.StoragePolicyName;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cluster.api.object.ObjectReader.DeleteMarker;
+import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.sqlite.Row;
+import io.spillway.cluster.directory.sqlite.RowWrite;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
@@ -12,17 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-
-import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.cluster.api.name.StoragePolicyName;
-import io.spillway.cluster.api.name.VersionId;
-import io.spillway.cluster.api.object.ObjectLock;
-import io.spillway.cluster.api.object.ObjectReader.DeleteMarker;
-import io.spillway.cluster.api.object.Tags;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.sqlite.Row;
-import io.spillway.cluster.directory.sqlite.RowWrite;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -297,6 +296,7 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
         private static final int NAMED_FLAG = 1;
         /** This flag means that a lock follows the digest. */
         private static final int LOCKED_FLAG = 2;
+        private static final byte[] NO_LOCK = {};
 
         private static Value read(ByteBuffer value, Function<ByteBuffer, Tags> tags) {
             long modified = value.getLong();
@@ -322,17 +322,12 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
                 textBytes += Short.BYTES + text.length;
             }
             boolean locked = !lock.terms().equals(ObjectLock.NONE);
-            ByteBuffer value = ByteBuffer.allocate(PLACEMENT_OFFSET + 1 + DIGEST_BYTES + (locked
-                    ? VersionLock.ENCODED_BYTES
-                    : 0)
-                    + textBytes);
+            byte[] lockBytes = locked ? lock.encode() : NO_LOCK;
+            ByteBuffer value = ByteBuffer.allocate(PLACEMENT_OFFSET + 1 + DIGEST_BYTES + lockBytes.length + textBytes);
             value.putLong(modifiedMillis).putLong(stamp).putInt(metachunks).putInt(attributes)
                     .put((byte) ((named ? NAMED_FLAG : 0) | (locked ? LOCKED_FLAG : 0)))
                     .put((byte) PLACEMENTS.indexOf(placement))
-                    .put(blocksDigest);
-            if (locked) {
-                lock.write(value);
-            }
+                    .put(blocksDigest).put(lockBytes);
             texts.forEach(text -> value.putShort((short) text.length).put(text));
             return value.array();
         }
@@ -349,7 +344,7 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
             return new Tags(pairs);
         }
 
-        private static String readText(ByteBuffer value) {
+        static String readText(ByteBuffer value) {
             byte[] text = new byte[value.getShort()];
             value.get(text);
             return new String(text, StandardCharsets.UTF_8);
@@ -381,8 +376,10 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
 
         /** Returns a buffer positioned after the given number of strings. */
         private static ByteBuffer skipStrings(byte[] value, int texts) {
-            ByteBuffer at = ByteBuffer.wrap(value).position(PLACEMENT_OFFSET + 1 + DIGEST_BYTES
-                    + ((value[PLACEMENT_OFFSET - 1] & LOCKED_FLAG) == 0 ? 0 : VersionLock.ENCODED_BYTES));
+            ByteBuffer at = ByteBuffer.wrap(value).position(PLACEMENT_OFFSET + 1 + DIGEST_BYTES);
+            if ((value[PLACEMENT_OFFSET - 1] & LOCKED_FLAG) != 0) {
+                VersionLock _ = VersionLock.read(at);
+            }
             for (int left = texts; left > 0; left--) {
                 at.position(at.position() + Short.BYTES + at.getShort(at.position()));
             }
