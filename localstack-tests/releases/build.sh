@@ -4,6 +4,10 @@ set -euo pipefail
 
 commit=${1:?usage: build.sh COMMIT}
 tree=${XDG_CACHE_HOME:-$HOME/.cache}/spillway/releases/$commit
+# Tests in several JVMs may ask for the same release.
+mkdir -p "$(dirname "$tree")"
+exec 9>"$tree.lock"
+flock 9
 if [[ ! -e $tree/built ]]; then
     rm -rf "$tree"
     mkdir -p "$tree"

@@ -4,15 +4,12 @@
 @param Visit visit
 @param OffloadView view
 <p>Remove the offloaded files from the share. Each file is compared with its copy in the target, waits in a quarantine
-on the share, and is checked again before it is deleted. You review a plan first. Two things are needed:</p>
-<ul>
-<li>Allow Spillway to change the share: run <code>spillway node folder add --free DIR</code> on each node.</li>
-<li>Show that your recovery key works: run <code>spillway backup restore --rehearse</code>, and enter its receipt.</li>
-</ul>
+on the share, and is checked again before it is deleted. You review a plan first. The job also tests that the
+bucket can be restored. Allow it to change the share: run <code>spillway node folder add --free DIR</code> on each node.</p>
 <form class="fields setup" method="post" hx-post="/offload/free-jobs" hx-target="#answer" hx-disabled-elt="find button">
 @template.offload.share(view = view)
-<label class="full">Receipt of the rehearsal <input name="rehearsal" autocomplete="off">
-<small>It is needed once for each target and recovery key.</small></label>
+<label class="full">Receipt of a rehearsal <input name="rehearsal" autocomplete="off">
+<small>This is optional. A receipt of <code>spillway backup restore --rehearse</code> replaces the recovery test.</small></label>
 <label>Grace period <input name="grace" autocomplete="off" placeholder="7d"></label>
 <label>Idle time <input name="idle" autocomplete="off" placeholder="30d">
 <small>Files stay that arrived, or were read after their copy, more recently. 0s frees them too.</small></label>

@@ -1,18 +1,16 @@
 package io.spillway.demo;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.SurveyAnswer;
 import io.spillway.admin.SurveyAnswer.Scenario;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.transfer.ShareNames;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Surveys, offloads, frees and puts back a copy of the user's files. It does not know where the originals are. It fails
@@ -20,7 +18,7 @@ import io.spillway.transfer.ShareNames;
  */
 record OffloadTour(Terminal terminal, SingleNode node, ShareCopy share) implements Tour {
 
-    private static final Pattern RECEIPT = Pattern.compile("--rehearsal\\s+(\\S+)");
+    
     private static final int NOTE_LINES = 15;
 
     @Override
@@ -31,7 +29,7 @@ record OffloadTour(Terminal terminal, SingleNode node, ShareCopy share) implemen
                 share.backdated() ? " None is 90 days old, so every second copy was dated back by two years." : ""));
         Scenario cold = narration.runStep("Survey: see the saving before anything moves", this::survey);
         narration.runStep("Offload: copy only the cold files to an encrypted target", () -> offload(cold));
-        narration.runStep("Free the source: rehearse a restore, then remove what is safe", () -> free(cold));
+        narration.runStep("Free the source: test a restore, then remove what is safe", () -> free(cold));
         narration.runStep("Put back: return the files, and compare them all", () -> {
             terminal.printAndRun("bucket", "put-back", DemoPolicy.BUCKET, share.root(), "--yes", "--wait");
             share.requireIntact();
@@ -65,9 +63,10 @@ record OffloadTour(Terminal terminal, SingleNode node, ShareCopy share) implemen
     private void offload(Scenario cold) throws Exception {
         node.start();
         node.addEncryptedTarget();
-        terminal.showQuietly("policy", "apply", terminal.folder().policy(), "--yes");
+        
         terminal.showQuietly("node", "folder", "add", share.root());
-        terminal.printAndRun("bucket", "offload", share.root(), DemoPolicy.BUCKET, "--yes", "--wait");
+        terminal.printAndRun("bucket", "offload", share.root(), DemoPolicy.BUCKET, "--policy", terminal.folder().policy(),
+                "--yes", "--wait");
         var tiered = ArchiveCheck.countTiered(appliance().s3());
         requireAsSurveyed(cold.files(), tiered.objects(), "files were offloaded");
         requireAsSurveyed(cold.bytes(), tiered.bytes(), "bytes were offloaded");
@@ -75,11 +74,11 @@ record OffloadTour(Terminal terminal, SingleNode node, ShareCopy share) implemen
 
     private void free(Scenario cold) throws Exception {
         Narration narration = terminal.narration();
-        String receipt = rehearseRestore();
+        
         terminal.showQuietly("node", "folder", "add", "--free", share.root());
         narration.printParagraph("Files normally wait in a quarantine for a week; the tour skips that wait."
                 + " It also frees files that have only just arrived, and accepts what cannot matter for a copy.");
-        terminal.printAndRun("bucket", "free-source", share.root(), DemoPolicy.BUCKET, "--rehearsal", receipt,
+        terminal.printAndRun("bucket", "free-source", share.root(), DemoPolicy.BUCKET, 
                 "--grace", "0s", "--idle", "0s", "--accept", "access-times,hidden-attributes", "--yes", "--wait");
         List<Path> missing = share.listMissing();
         requireAsSurveyed(cold.files(), missing.size(), "files left the copy");
@@ -88,15 +87,7 @@ record OffloadTour(Terminal terminal, SingleNode node, ShareCopy share) implemen
         narration.printLine(Files.readString(note).lines().limit(NOTE_LINES).collect(Collectors.joining("\n")));
     }
 
-    private String rehearseRestore() throws DemoException {
-        Object[] words = node.cloud().withOptions("backup", "restore", "--rehearse", "--from", DemoPolicy.TARGET,
-                "--recovery-key", terminal.folder().recoveryKey(), "--data", terminal.folder().rehearsal());
-        terminal.narration().printCommand(terminal.commands().formatSpillwayCommand(words));
-        String report = terminal.runWithoutNode(words);
-        terminal.narration().printLine(report);
-        return RECEIPT.matcher(report).results().findFirst()
-                .orElseThrow(() -> new DemoException("the rehearsal gave no receipt; see its report above")).group(1);
-    }
+    
 
     private void requireAsSurveyed(long expected, long actual, String what) throws DemoException {
         if (expected != actual) {

@@ -1,21 +1,5 @@
 package io.spillway.appliance.command;
 
-import java.io.BufferedOutputStream;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.concurrent.Callable;
-import java.util.function.Predicate;
-
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.WorkState;
@@ -36,6 +20,21 @@ import io.spillway.cli.job.TransferWatch;
 import io.spillway.cluster.api.verdict.JobClaims;
 import io.spillway.cluster.api.verdict.ShareClaims;
 import io.spillway.transfer.folder.FileNames;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -44,8 +43,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "free-source", description = {
         "Removes offloaded files from their share, after a grace period in a quarantine.",
         "A file goes only if it equals its copy in the target byte for byte, all its attributes are stored, a backup"
-                + " names it, no rule is about to expire it, and a restore was rehearsed with the current"
-                + " recovery key.",
+                + " names it, no rule is about to expire it, and a recovery test of its bucket has passed.",
         "Allow the folder first with \"spillway node folder add --free DIR\". Cancelling the job undoes the move."},
         footer = {"%nExamples:", "  spillway bucket free-source /mnt/share archive --plan",
                 "  spillway bucket free-source /mnt/share archive --wait"})
@@ -66,7 +64,7 @@ final class FreeSourceCommand extends ConsoleCommand implements Callable<Integer
     private Optional<Path> list = Optional.empty();
 
     @Option(names = "--rehearsal", paramLabel = "RECEIPT", description = "The receipt that \"spillway backup restore"
-            + " --rehearse\" prints. It is needed once for each target and recovery key.")
+            + " --rehearse\" prints. It replaces the recovery test until the recovery key is rotated.")
     private Optional<String> rehearsal = Optional.empty();
 
     @Option(names = "--grace", paramLabel = "DURATION", defaultValue = FreeRequests.DEFAULT_GRACE,

@@ -1,12 +1,12 @@
 package io.spillway.appliance.command;
 
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.Callable;
-
 import io.spillway.admin.call.TransferCalls;
 import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cluster.api.verdict.CopyClaims;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,6 +19,7 @@ import picocli.CommandLine.Parameters;
                 + " verified in the target and named by a backup, and it continues after a restart."
                 + " The share is never changed."},
         footer = {"%nExamples:",
+                "  spillway bucket offload /mnt/share archive --policy offload.yaml --wait",
                 "  spillway bucket offload /mnt/share archive --plan",
                 "  spillway bucket offload /mnt/share archive --every 7d --wait"})
 final class OffloadCommand extends ConsoleCommand implements Callable<Integer> {
@@ -33,6 +34,10 @@ final class OffloadCommand extends ConsoleCommand implements Callable<Integer> {
     @Option(names = "--account", paramLabel = "ACCOUNT",
             description = "The account that owns a new bucket (default: default).")
     private Optional<String> account = Optional.empty();
+
+    @Option(names = "--policy", paramLabel = "FILE",
+            description = "Apply this policy first, such as the one that \"spillway policy survey --write-policy\" wrote.")
+    private Optional<Path> policy = Optional.empty();
 
     @Option(names = "--every", paramLabel = "DURATION",
             description = "Repeat the offload at this interval, such as 7d; see \"spillway bucket source list\".")
@@ -53,6 +58,9 @@ final class OffloadCommand extends ConsoleCommand implements Callable<Integer> {
         every.ifPresent(interval -> request.put("every", interval));
         if (transfer.isLocal()) {
             transfer.nameSourceFolder(request, source, "mount the share");
+        }
+        if (policy.isPresent()) {
+            transfer.applyPolicy(policy.get(), err());
         }
         return transfer.run(CopyClaims.OFFLOADED, TransferCalls::planOffload, request, err());
     }

@@ -1,22 +1,5 @@
 package io.spillway.appliance.command;
 
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
-import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.Call;
@@ -35,10 +18,27 @@ import io.spillway.cli.common.RateConverter;
 import io.spillway.cli.common.Waiting;
 import io.spillway.cli.job.TransferText;
 import io.spillway.cli.job.TransferWatch;
+import io.spillway.cli.tiering.PolicyCommand;
 import io.spillway.cluster.api.verdict.Claim;
 import io.spillway.keys.MasterKey;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.folder.FileNames;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -150,6 +150,13 @@ sealed class TransferOptions {
         } catch (IOException _) {
             return Optional.empty();
         }
+    }
+
+    void applyPolicy(Path file, PrintWriter err) throws Exception {
+        if (planOnly) {
+            throw new RefusedException("--plan changes nothing, so it cannot apply a policy; leave out one of the two options");
+        }
+        PolicyCommand.applyFirst(file, confirmation, appliance, answer, err);
     }
 
     /** Plans the transfer, starts it unless only the plan is wanted, and returns the exit code. */

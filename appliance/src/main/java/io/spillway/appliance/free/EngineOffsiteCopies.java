@@ -1,15 +1,5 @@
 package io.spillway.appliance.free;
 
-import java.io.IOException;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
-
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -24,6 +14,7 @@ import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.cluster.directory.ContainerEntries;
+import io.spillway.line.pace.Throttle;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule;
@@ -36,13 +27,21 @@ import io.spillway.tier.evidence.Readability;
 import io.spillway.tier.evidence.RestoreEvidence;
 import io.spillway.tier.release.CopyVerifier;
 import io.spillway.tier.run.FolderFacts;
-import io.spillway.tiering.keys.Rehearsals;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.bucket.Tiering;
 import io.spillway.transfer.free.CheckedFile;
 import io.spillway.transfer.free.OffsiteCopies;
 import io.spillway.transfer.free.Outcome;
 import io.spillway.transfer.free.ProvenFile;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Judges a bucket's objects by the records of the directory, its policies, and the evidence of its targets. */
 public final class EngineOffsiteCopies implements OffsiteCopies {
@@ -55,18 +54,18 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
     private final Readability readability;
     private final RestoreEvidence evidence;
     private final Tiering tiering;
-    private final Rehearsals rehearsals;
+    private final RecoveryProof recovery;
 
     public EngineOffsiteCopies(ContainerName name, ContainerEntries containers, ArchivedObjects archive,
             TieringEngine engine, Tiering tiering,
-            Rehearsals rehearsals) {
+            RecoveryProof recovery) {
         this.name = name;
         this.containers = containers;
         this.archive = archive;
         this.readability = engine.readability();
         this.evidence = engine.newRestoreEvidence();
         this.tiering = tiering;
-        this.rehearsals = rehearsals;
+        this.recovery = recovery;
     }
 
     private ContainerEntry findBucket() throws ObjectStoreException {
@@ -88,7 +87,7 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
         var folders = new FolderFacts(readability.candidates(), bucket,
                 policies.stream().map(PolicyVersion::policy).toArray(Policy[]::new));
         folders.prefetch(versions);
-        Map<String, Boolean> rehearsed = new HashMap<>();
+        Map<String, Boolean> lacksReceipt = new HashMap<>();
         for (Map.Entry<CheckedFile, Candidate> entry : tiered.entrySet()) {
             CheckedFile file = entry.getKey();
             String target = entry.getValue().target().orElseThrow();
@@ -97,10 +96,16 @@ public final class EngineOffsiteCopies implements OffsiteCopies {
                     .ifPresent(loss -> file.keepOnShare(Outcome.DAMAGED, "its object " + loss.describe()));
             findExpiry(policies, folders.of(entry.getValue()), horizon)
                     .ifPresent(rule -> file.keepOnShare(Outcome.EXPIRING, rule));
-            if (!rehearsed.computeIfAbsent(target, rehearsals::isRehearsed)) {
+            if (lacksReceipt.computeIfAbsent(target, recovery::lacksReceipt)) {
                 file.keepOnShare(Outcome.NOT_REHEARSED, "target " + NamespaceName.local(target));
             }
         }
+    }
+
+    @Override
+    public Optional<String> proveRecovery(String target, Instant planned, Throttle throttle)
+            throws ObjectStoreException, InterruptedException {
+        return recovery.findGap(findBucket().ref(), target, planned, throttle);
     }
 
     @Override

@@ -1,10 +1,5 @@
 package io.spillway.appliance.free;
 
-import java.time.Duration;
-import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
-
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.api.format.FormatLevel;
@@ -21,6 +16,10 @@ import io.spillway.transfer.TransferException.Refused;
 import io.spillway.transfer.free.FreeJob;
 import io.spillway.transfer.free.FreeJobs;
 import io.spillway.transfer.free.FreeRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks a request to free a share, and creates its job. */
@@ -34,8 +33,8 @@ public record FreeRequests(FreeJobs jobs, TransferRequests transfers, Rehearsals
     /**
      * Frees the absolute {@code folder}, which was offloaded to {@code bucket} under {@code prefix}. Files stay in the
      * quarantine for {@code grace}, such as 7d. A file that was read since its copy, and within {@code idle}, stays on
-     * the share. {@code rehearsal} is the receipt of a rehearsed restore, which is needed once for each target and
-     * recovery key. With {@code listOnly}, the safe files are listed instead of moved. The {@code grant} of a local
+     * the share. {@code rehearsal} is the receipt of a rehearsed restore, which replaces the job's
+     * recovery test. With {@code listOnly}, the safe files are listed instead of moved. The {@code grant} of a local
      * command line allows reading only.
      */
     @Serdeable

@@ -1,11 +1,14 @@
 package io.spillway.appliance.wiring;
 
+import io.micronaut.context.BeanProvider;
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.configuration.TransferConfiguration;
 import io.spillway.appliance.free.EngineOffsiteCopies;
 import io.spillway.appliance.free.FreeRequests;
+import io.spillway.appliance.free.RecoveryProof;
 import io.spillway.appliance.node.NodeFolders;
+import io.spillway.appliance.recovery.RecoveryTestJobs;
 import io.spillway.appliance.survey.Savings;
 import io.spillway.appliance.survey.SurveyJobs;
 import io.spillway.appliance.transfer.EngineDirectTargets;
@@ -106,7 +109,8 @@ final class TransferFactory {
 
     @Singleton
     FreeJobs freeJobs(Tiering tiering, TieringEngine engine, Rehearsals rehearsals, TargetProviders providers,
-            TargetRecords targets) {
+            TargetRecords targets, BeanProvider<RecoveryTestJobs> tests) {
+        var recovery = new RecoveryProof(rehearsals, tests::get, cluster.directory().levels());
         Supplier<List<Path>> own = () -> providers.ownFolders(targets);
         var access = new FreeAccess(
                 allowedFolders(TransferConfiguration.IMPORT_FOLDERS, configuration.transfer().importFolders(), own),
@@ -114,8 +118,7 @@ final class TransferFactory {
         StateStore state = cluster.directory().stateStore();
         return shutdown.add("free-source jobs", new FreeJobs(cluster.store(), cluster.batchReads(), cluster.ledger(),
                 cluster.directory().levels(),
-                bucket -> new EngineOffsiteCopies(bucket, cluster.directory(), cluster.store(), engine, tiering,
-                        rehearsals),
+                bucket -> new EngineOffsiteCopies(bucket, cluster.directory(), cluster.store(), engine, tiering, recovery),
                 access,
                 new SafeLists(configuration.node().data().resolve("safe-lists")), new FreedSpace(state),
                 new JobRunner.Host(state, cluster.directory()::isLeader, clock), random));

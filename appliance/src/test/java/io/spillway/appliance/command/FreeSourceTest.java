@@ -196,7 +196,7 @@ class FreeSourceTest {
     }
 
     @Test
-    void nothingMovesWithoutRehearsalGrantAndConfirmation() throws Exception {
+    void nothingMovesWithoutGrantAndConfirmation() throws Exception {
         share = Files.createDirectory(folder.resolve("not-granted"));
         write("file");
         offload();
@@ -211,9 +211,7 @@ class FreeSourceTest {
         assertThat(runFree().err()).contains("DELETED", "--yes");
 
         saveRecoveryKey(succeed("key", "recovery", "rotate", "--yes"));
-        CommandRun unrehearsed = run("bucket", "free-source", share, bucket, "--yes", "--idle", "0s");
-        assertThat(unrehearsed.code()).isEqualTo(ExitCode.FAILED);
-        assertThat(unrehearsed.out()).contains("No file is safe", "--rehearse");
+        
         assertThat(run("bucket", "free-source", share, bucket, "--yes", "--rehearsal", former).err())
                 .contains("fits no target");
         assertThat(share.toFile().list()).containsExactly("file");
@@ -468,6 +466,29 @@ class FreeSourceTest {
         succeed("bucket", "put-back", bucket, share, "--wait");
         assertThat(share.resolve("file")).hasBinaryContent(DisasterScenario.content("file"));
         succeed("job", "cancel", id);
+    }
+
+    @Test
+    @Tag("slow")
+    void withoutAReceiptFilesLeaveOnlyAfterARecoveryTestHasPassed() throws Exception {
+        saveRecoveryKey(succeed("key", "recovery", "rotate", "--yes"));
+        succeed("policy", "delete", bucket, "--yes");
+        write("file");
+        List<Path> before = findInTarget(".pack");
+        succeed("bucket", "offload", share, bucket, "--policy", folder.resolve("policy.yaml"), "--yes", "--wait");
+        Path pack = findInTarget(".pack").stream().filter(file -> !before.contains(file)).findFirst().orElseThrow();
+        Object[] free = {"bucket", "free-source", share, bucket, "--grace", "0s", "--idle", "0s", "--accept",
+                "hidden-attributes", "--yes", "--wait"};
+
+        flipByteKeepingTime(pack);
+        CommandRun untested = run(free);
+        assertThat(untested.code()).isEqualTo(ExitCode.PARTLY);
+        assertThat(untested.out()).containsIgnoringWhitespaces("without proof that a restore works", "has failed");
+        assertThat(listFiles(share)).containsExactly("file");
+
+        flipByteKeepingTime(pack);
+        DisasterScenario.await(() -> run("target", "audit", "cold").code() == ExitCode.DONE);
+        assertThat(succeed(free)).contains("Deleted 1 file");
     }
 
     /** Starts an import of another folder, which takes minutes to replace the object "file". */

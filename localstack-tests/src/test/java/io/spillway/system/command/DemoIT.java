@@ -1,5 +1,9 @@
 package io.spillway.system.command;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spillway.cluster.api.FreePorts;
+import io.spillway.system.appliance.Poll;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,9 +18,6 @@ import java.util.Random;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-
-import io.spillway.cluster.api.FreePorts;
-import io.spillway.system.appliance.Poll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -25,8 +26,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** {@code ./spillway demo} as its users start it. */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
@@ -128,7 +127,7 @@ class DemoIT {
                 Stream.concat(Stream.of("--exit"), Stream.of(options)).toArray(String[]::new))) {
             assertThat(demo.end(INSTALL.plus(TOUR))).as(demo.output()).isZero();
             assertThat(demo.output().replaceAll("\\s+", " ")).containsSubsequence("Survey:", "aws:", "azure:", "b2:",
-                    "with encryption on", "named by a backup", "--rehearse", "Deleted 3 files", "Put back:",
+                    "with encryption on", "named by a backup", "recovery test", "Deleted 3 files", "Put back:",
                     "16 files compared by SHA-256 and modification time: 0 lost, 0 changed");
             assertThat(describeFiles()).isEqualTo(originals);
             assertThat(demo.appliance().filter(ProcessHandle::isAlive)).isEmpty();

@@ -1,5 +1,12 @@
 package io.spillway.system.pages;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.command.CommandProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -16,17 +23,9 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
-
-import com.microsoft.playwright.Locator;
-import com.microsoft.playwright.Page;
-import com.microsoft.playwright.assertions.PlaywrightAssertions;
-import io.spillway.system.appliance.ApplianceProcess;
-import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** The four steps of an offload, in the browser. The node may not ignore file modes, even if root runs the test. */
 class OffloadPagesIT {
@@ -130,17 +129,16 @@ class OffloadPagesIT {
 
     private void free() {
         planToFreeNewFiles();
-        shows("main .notice.bad", "enter its receipt");
+        
         shows("main .notice.warn", "node folder add --free");
         assertThat(page.getByText("Remove from the share").count()).isZero();
         click("Cancel");
         shows("main .badge", "Cancelled");
 
         command("node", "folder", "add", "--free", share);
-        String rehearsal = CommandProcess.within("backup", "restore", "--rehearse", "--from", "cold", "--type",
-                "directory", "--path", folder.resolve("cold"), "--data", folder.resolve("rehearsal")).out();
+        
         console.go("/offload?step=free");
-        fill("rehearsal", rehearsal.replaceFirst("(?s).*--rehearsal\\s+(\\S+).*", "$1"));
+        
         fill("exclude", "*.typo");
         planToFreeNewFiles();
         shows("main .notice.bad", "*.typo");

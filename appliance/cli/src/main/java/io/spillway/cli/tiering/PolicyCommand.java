@@ -1,16 +1,5 @@
 package io.spillway.cli.tiering;
 
-import java.nio.file.Path;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.time.temporal.ChronoUnit;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
@@ -32,6 +21,17 @@ import io.spillway.cli.tiering.PolicyCommand.PolicyFile;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.text.TextFile;
 import io.spillway.cluster.api.verdict.CommandClaims;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -63,7 +63,7 @@ public final class PolicyCommand extends ConsoleCommand {
             throws Exception {
         PolicyFile policy = PolicyFile.read(file);
         try (AdminClient client = appliance.connect()) {
-            PlanAnswer plan = confirmAndApply(client, Map.of("text", policy.format()), confirmation, answer);
+            PlanAnswer plan = confirmAndApply(client, Map.of("text", policy.format()), confirmation, answer, err());
             PolicyAnswer applied = client.call(PolicyCalls.show(plan.policy()));
             answer.print(AdminClient.write(applied),
                     () -> plan.rules().isEmpty() && applied.text().contains("protect")
@@ -82,16 +82,26 @@ public final class PolicyCommand extends ConsoleCommand {
     int delete(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name, @Mixin Confirmation confirmation,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            PlanAnswer plan = confirmAndApply(client, Map.of("remove", name), confirmation, answer);
+            PlanAnswer plan = confirmAndApply(client, Map.of("remove", name), confirmation, answer, err());
             answer.print(AdminClient.write(plan), () -> "policy " + name + " is deleted\n");
             return ExitCode.DONE;
         }
     }
 
+    /** Applies a policy for another command, with the same plan and question as {@code policy apply}. */
+    public static void applyFirst(Path file, Confirmation confirmation, ApplianceOptions appliance, AnswerOptions answer,
+            PrintWriter err) throws Exception {
+        PolicyFile policy = PolicyFile.read(file);
+        try (AdminClient client = appliance.connect()) {
+            PlanAnswer plan = confirmAndApply(client, Map.of("text", policy.format()), confirmation, answer, err);
+            answer.printNotice("Policy " + plan.policy() + " is in force.\n");
+        }
+    }
+
     /** Shows the plan of a change, asks for confirmation, and applies exactly that plan. */
-    private PlanAnswer confirmAndApply(AdminClient client, Map<String, Object> change, Confirmation confirmation,
-            AnswerOptions answer) throws UnreachableException, RefusedException, InterruptedException {
-        PlanAnswer plan = PolicyPlanCommand.planAndWait(client, change, err());
+    private static PlanAnswer confirmAndApply(AdminClient client, Map<String, Object> change, Confirmation confirmation,
+            AnswerOptions answer, PrintWriter err) throws UnreachableException, RefusedException, InterruptedException {
+        PlanAnswer plan = PolicyPlanCommand.planAndWait(client, change, err);
         answer.printNotice(PolicyPlanCommand.formatPlan(plan, plan.examples()));
         confirmation.require(plan.next() == null
                 ? "Policy " + plan.policy() + " will be removed."

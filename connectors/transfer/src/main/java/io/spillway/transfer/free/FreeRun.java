@@ -254,6 +254,9 @@ final class FreeRun {
             notices.add("On " + share.fileSystem() + ", open files cannot be seen. A file that is written during the"
                     + " grace period returns to its folder. The server's snapshots hold the space until they expire.");
         }
+        if (ledger.isKept()) {
+            notices.add("Without a receipt, or a recovery test of this bucket within a week, the job first runs that test.");
+        }
         if (jobs.store.versioning(owner, request.bucket()) != Versioning.ENABLED) {
             notices.add((request.listOnly()
                     ? "Before you delete files, turn on versioning"

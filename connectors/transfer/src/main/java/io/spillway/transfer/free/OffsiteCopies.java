@@ -1,19 +1,28 @@
 package io.spillway.transfer.free;
 
-import java.time.Instant;
-import java.util.List;
-
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.line.pace.Throttle;
 import io.spillway.transfer.TransferException.Unreachable;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 
 /** Judges whether the objects of one bucket would survive the loss of this site. An instance serves one pass. */
 public interface OffsiteCopies {
     /**
      * Keeps each file whose object is no longer current, is not tiered, is known to be damaged, expires by the horizon,
-     * or is in a target without a rehearsal. It sets the target of the others, and calls no target.
+     * or is in a target that needs a receipt and has none. It sets the target of the others, and calls no target.
      */
     void checkRecords(List<CheckedFile> files, Instant horizon) throws ObjectStoreException;
+
+    /**
+     * Returns why a restore of the bucket from a target is unproven. It may run a recovery test, and wait for its end.
+     *
+     * @param planned when the job was planned
+     */
+    Optional<String> proveRecovery(String target, Instant planned, Throttle throttle)
+            throws ObjectStoreException, InterruptedException;
 
     /**
      * Returns the files for whose objects the verifier has made its proof, and keeps the others.

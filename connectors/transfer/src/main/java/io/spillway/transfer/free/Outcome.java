@@ -14,8 +14,8 @@ public enum Outcome {
     EXPIRING("about to be deleted from the bucket by a rule"),
     OTHER_FILE_SYSTEM("on another file system; free that folder on its own"),
     ARCHIVED("in an archive class; restore them there, so that they can be read back"),
-    NOT_REHEARSED("waiting for a restore to be rehearsed with the current recovery key; run spillway backup restore"
-            + " --rehearse, and pass its receipt with --rehearsal"),
+    NOT_REHEARSED("without proof that a restore works; correct what the recovery test has found, or run spillway backup"
+            + " restore --rehearse, and pass its receipt with --rehearsal"),
     DAMAGED("missing or damaged in the target; audit the target, and offload them again"),
     FAILED("unreadable, or beyond the permissions of the service"),
     STRANDED("left in " + ShareNames.QUARANTINE + ", because their name is taken or their folder has changed; they may"

@@ -1,5 +1,15 @@
 package io.spillway.transfer.free;
 
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.BatchReads;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.line.pace.Throttle;
+import io.spillway.transfer.TransferException;
+import io.spillway.transfer.folder.FileAttributes;
+import io.spillway.transfer.folder.FileMetadata;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.free.FreeProgress.Phase;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -13,17 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-
-import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.cluster.api.object.BatchReads;
-import io.spillway.cluster.api.object.ObjectStat;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.line.pace.Throttle;
-import io.spillway.transfer.TransferException;
-import io.spillway.transfer.folder.FileAttributes;
-import io.spillway.transfer.folder.FileMetadata;
-import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.free.FreeProgress.Phase;
 
 /**
  * Decides which files of one pass are safe to remove.
@@ -69,6 +68,10 @@ record SafetyCheck(FreeJob job, Share share, Descriptor tree, BatchReads reads, 
     List<ProvenFile> checkAll(List<CheckedFile> files)
             throws TransferException, ObjectStoreException, InterruptedException {
         checkMetadata(files);
+        for (String target : CheckedFile.stillSafe(files).stream().map(CheckedFile::target).distinct().toList()) {
+            offsite.proveRecovery(target, job.begun(), throttle).ifPresent(gap -> files.stream()
+                    .filter(file -> file.target().equals(target)).forEach(file -> file.keepOnShare(Outcome.NOT_REHEARSED, gap)));
+        }
         var contents = new ContentCheck(job.request().bucket(), tree, reads, throttle);
         if (isInQuarantine()) {
             contents.compareWithEtags(CheckedFile.stillSafe(files));
