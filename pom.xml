@@ -77,6 +77,7 @@
     <ratis.version>3.3.0</ratis.version>
     <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
+    <smbj.version>0.14.0</smbj.version>
     <sqlite.version>3.54.1.0</sqlite.version>
     <unboundid.version>7.0.6</unboundid.version>
     <angus-mail.version>2.0.5</angus-mail.version>
@@ -190,6 +191,7 @@
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>software.amazon.awssdk.crt</groupId><artifactId>aws-crt</artifactId><version>${aws-crt.version}</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus.version}</version></dependency>
+      <dependency><groupId>com.hierynomus</groupId><artifactId>smbj</artifactId><version>${smbj.version}</version></dependency>
       <dependency><groupId>com.unboundid</groupId><artifactId>unboundid-ldapsdk</artifactId><version>${unboundid.version}</version></dependency>
       <dependency><groupId>org.eclipse.angus</groupId><artifactId>angus-mail</artifactId><version>${angus-mail.version}</version></dependency>
       <dependency><groupId>jakarta.mail</groupId><artifactId>jakarta.mail-api</artifactId><version>${jakarta-mail.version}</version></dependency>

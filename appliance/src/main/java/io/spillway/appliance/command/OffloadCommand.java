@@ -21,9 +21,10 @@ import picocli.CommandLine.Parameters;
         footer = {"%nExamples:",
                 "  spillway bucket offload /mnt/share archive --policy offload.yaml --wait",
                 "  spillway bucket offload /mnt/share archive --plan",
-                "  spillway bucket offload /mnt/share archive --every 7d --wait"})
+                "  spillway bucket offload /mnt/share archive --every 7d --wait",
+"  spillway bucket offload smb://nas/projects archive --credentials nas.txt"})
 final class OffloadCommand extends ConsoleCommand implements Callable<Integer> {
-    @Parameters(index = "0", paramLabel = "DIR", description = "The share, as mounted on the appliance's machine.")
+    @Parameters(index = "0", paramLabel = "DIR", description = "The share: smb://SERVER/SHARE[/FOLDER], or its mount on the appliance's machine.")
     private String source = "";
 
     @Parameters(index = "1", paramLabel = "BUCKET[/PREFIX]",
@@ -48,6 +49,9 @@ final class OffloadCommand extends ConsoleCommand implements Callable<Integer> {
     private boolean includeSnapshots;
 
     @Mixin
+    private final SmbOptions smb = new SmbOptions();
+
+    @Mixin
     private final TransferOptions transfer = new TransferOptions.Replacing();
 
     @Override
@@ -56,7 +60,7 @@ final class OffloadCommand extends ConsoleCommand implements Callable<Integer> {
         request.putAll(Map.of("source", source, "includeSnapshots", includeSnapshots));
         account.ifPresent(name -> request.put("account", name));
         every.ifPresent(interval -> request.put("every", interval));
-        if (transfer.isLocal()) {
+        if (!smb.nameShare(request, "source", source) && transfer.isLocal()) {
             transfer.nameSourceFolder(request, source, "mount the share");
         }
         if (policy.isPresent()) {

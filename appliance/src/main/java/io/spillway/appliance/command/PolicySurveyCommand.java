@@ -1,17 +1,5 @@
 package io.spillway.appliance.command;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.Callable;
-import java.util.stream.Stream;
-
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.SurveyAnswer;
@@ -30,6 +18,21 @@ import io.spillway.policy.price.PriceBooks;
 import io.spillway.tiering.cost.price.BillRequest;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.folder.Posix;
+import io.spillway.transfer.smb.SmbAddress;
+import io.spillway.transfer.smb.SmbTree;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -43,8 +46,8 @@ import picocli.CommandLine.Parameters;
                 "  spillway policy survey /mnt/share --policy offload.yaml --json"})
 final class PolicySurveyCommand extends ConsoleCommand implements Callable<Integer> {
 
-    @Parameters(paramLabel = "DIR", description = "The share, or any folder of this machine.")
-    private Path folder = Path.of("");
+    @Parameters(paramLabel = "DIR", description = "The share: smb://SERVER/SHARE[/FOLDER], or any folder of this machine.")
+    private String folder = "";
 
     @Option(names = "--policy", paramLabel = "FILE",
             description = "Count what this policy would tier, instead of files idle for 90 days, 1 year and 3 years.")
@@ -85,6 +88,9 @@ final class PolicySurveyCommand extends ConsoleCommand implements Callable<Integ
     private Optional<Path> prices = Optional.empty();
 
     @Mixin
+    private final SmbOptions smb = new SmbOptions();
+
+    @Mixin
     private final AnswerOptions answer = new AnswerOptions();
 
     @Override
@@ -118,18 +124,31 @@ final class PolicySurveyCommand extends ConsoleCommand implements Callable<Integ
     }
 
     private SurveyAnswer survey() throws Exception {
-        var request = new SurveyRequest(folder.toString(),
+        var request = new SurveyRequest(folder,
                 policy.isPresent() ? PolicyFile.read(policy.get()).format() : null, bucket.orElse(null),
                 target.orElse(null), excludes, ignoreAccessTimes, locations, localCost.orElse(null),
-                speed.orElse(null));
+                speed.orElse(null), null);
         PriceBooks books = prices.isPresent()
                 ? BillRequest.addPriceBook(PriceBooks.builtIn(), PricesCommand.text(prices.get()))
                 : PriceBooks.builtIn();
         try (var progress = new Progress(err())) {
-            return new Surveyor(request, books, Instant.now()).survey(folder, Set.of(),
-                    files -> progress.update("Surveying: " + Plural.count(files, "file") + " so far"));
-        } catch (TransferException.Refused e) {
+            var surveyor = new Surveyor(request, books, Instant.now());
+            LongConsumer counter = files -> progress.update("Surveying: " + Plural.count(files, "file") + " so far");
+            Optional<SmbAddress> address = smb.parseAddress(folder);
+            return address.isPresent()
+                    ? surveyor.survey(connect(address.get()), counter)
+                    : surveyor.survey(Path.of(folder), Set.of(), counter);
+        } catch (TransferException | InvalidPathException e) {
             throw new RefusedException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private SmbTree connect(SmbAddress address) throws RefusedException {
+        try {
+            return SmbTree.connect(address, smb.readCredentials()
+                    .orElseThrow(() -> new RefusedException("an smb:// address needs --credentials FILE")));
+        } catch (IOException e) {
+            throw new RefusedException(SmbTree.describeFailure(address, e));
         }
     }
 

@@ -23,6 +23,7 @@ import io.spillway.cluster.api.verdict.Claim;
 import io.spillway.keys.MasterKey;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.smb.SmbAddress;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -128,6 +129,9 @@ sealed class TransferOptions {
 
     void nameSourceFolder(Map<String, Object> request, String source, String remedy) throws RefusedException {
         try {
+            if (SmbAddress.isAddress(source)) {
+                throw new RefusedException(AllowedFolders.SMB_REFUSAL);
+            }
             Path folder = Path.of(source);
             if (source.isEmpty() || !Files.isDirectory(folder)) {
                 throw new RefusedException("there is no folder " + source + "; " + remedy);

@@ -1,11 +1,5 @@
 package io.spillway.appliance.survey;
 
-import java.time.Instant;
-import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.UUID;
-
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.SurveyAnswer;
@@ -25,6 +19,13 @@ import io.spillway.tiering.TierException;
 import io.spillway.transfer.TransferException.Refused;
 import io.spillway.transfer.TransferRequest.Folder;
 import io.spillway.transfer.folder.AllowedFolders;
+import io.spillway.transfer.smb.SmbShares;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.function.LongConsumer;
 
 /** Runs surveys of the folders that imports may read. A survey that is interrupted starts again from the beginning. */
 public final class SurveyJobs extends JobRunner<SurveyJob> {
@@ -35,6 +36,7 @@ public final class SurveyJobs extends JobRunner<SurveyJob> {
     private static final int MAX_REQUEST_LENGTH = 32_000;
 
     private final AllowedFolders allowed;
+    private final SmbShares smb;
     private final Prices prices;
     private final FormatLevels levels;
 
@@ -42,9 +44,10 @@ public final class SurveyJobs extends JobRunner<SurveyJob> {
         PriceBooks load() throws TierException;
     }
 
-    public SurveyJobs(AllowedFolders allowed, Prices prices, FormatLevels levels, Host host) {
+    public SurveyJobs(AllowedFolders allowed, SmbShares smb, Prices prices, FormatLevels levels, Host host) {
         super("survey", ROWS, FINISHED_JOBS, host);
         this.allowed = allowed;
+        this.smb = smb;
         this.prices = prices;
         this.levels = levels;
     }
@@ -67,12 +70,14 @@ public final class SurveyJobs extends JobRunner<SurveyJob> {
             throw new Refused("the request has more than %,d characters; run it with: spillway policy survey"
                     .formatted(MAX_REQUEST_LENGTH));
         }
-        Folder folder = allowed.admit(request.folder(), OptionalLong.empty());
+        Folder folder = SmbShares.isNamed(request.folder(), request.credentials())
+                ? smb.admit(namespace, request.folder(), request.credentials())
+                : allowed.admit(request.folder(), OptionalLong.empty());
         Instant now = host().clock().instant();
         // This validates the rest of the request.
         var _ = new Surveyor(request, prices.load(), now);
         return add(new SurveyJob(UUID.randomUUID().toString(), namespace.value(), now, JobState.RUNNING, null,
-                folder.path(), folder.inode(), request, 0, null), MAX_OPEN_JOBS);
+                folder.path(), folder.inode(), request.withoutCredentials(), 0, null), MAX_OPEN_JOBS);
     }
 
     public List<SurveyJob> listIn(NamespaceName namespace) {
@@ -98,11 +103,15 @@ public final class SurveyJobs extends JobRunner<SurveyJob> {
     @Override
     protected PeriodicTask.Work createStep(JobRun<SurveyJob> run) {
         return () -> {
-            SurveyAnswer result = new Surveyor(run.job().request(), prices.load(), host().clock().instant())
-                    .survey(allowed.open(folderOf(run.job())), allowed.ownFolders(), files -> {
-                        run.throttle().throwIfStopped();
-                        run.report(job -> job.withProgress(files, null));
-                    });
+            var surveyor = new Surveyor(run.job().request(), prices.load(), host().clock().instant());
+            LongConsumer progress = files -> {
+                run.throttle().throwIfStopped();
+                run.report(job -> job.withProgress(files, null));
+            };
+            Folder folder = folderOf(run.job());
+            SurveyAnswer result = folder.isOnSmb()
+                    ? surveyor.survey(smb.open(new NamespaceName(run.job().namespace()), folder.path()), progress)
+                    : surveyor.survey(allowed.open(folder), allowed.ownFolders(), progress);
             run.checkpoint(job -> job.withProgress(result.files(), result).withState(JobState.DONE));
         };
     }

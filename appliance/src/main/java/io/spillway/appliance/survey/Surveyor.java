@@ -1,17 +1,5 @@
 package io.spillway.appliance.survey;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.Function;
-import java.util.function.LongConsumer;
-import java.util.stream.IntStream;
-
 import io.spillway.admin.SurveyAnswer;
 import io.spillway.admin.SurveyAnswer.Group;
 import io.spillway.admin.SurveyAnswer.Scenario;
@@ -24,13 +12,25 @@ import io.spillway.policy.fact.Facts.ElapsedFact;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.policy.yaml.Problem;
 import io.spillway.tiering.TierException;
+import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferException.Refused;
-import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.offload.DueFiles;
+import io.spillway.transfer.smb.SmbTree;
 import io.spillway.transfer.survey.FileSum;
 import io.spillway.transfer.survey.Share;
 import io.spillway.transfer.survey.ShareSurvey;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
 
 /** Validates a survey's request, walks the share and prices what is due. */
 public final class Surveyor {
@@ -82,17 +82,30 @@ public final class Surveyor {
      * @param progress receives the number of files so far, and may stop the survey by throwing
      */
     public SurveyAnswer survey(Path folder, Set<Path> ownFolders, LongConsumer progress)
-            throws Refused, InterruptedException {
+            throws TransferException, InterruptedException {
         try {
-            Share share = Share.of(folder, excludes, ownFolders);
-            var survey = new ShareSurvey(share, policy.map(given -> new DueFiles(List.of(new PolicyVersion(given, 1)),
-                    given.applies().account(), bucket, "", asOf)), elapsedFact, asOf);
-            survey.run(progress);
-            return toAnswer(FileNames.text(share.root()), survey);
+            return survey(Share.of(folder, excludes, ownFolders), progress);
         } catch (IOException e) {
             throw new Refused("cannot read the folder " + folder + " (" + Posix.reason(e)
                     + "); check that the share is mounted, and that this user may read it");
         }
+    }
+
+    /** Surveys a folder on an SMB server, and closes the connection. */
+    public SurveyAnswer survey(SmbTree server, LongConsumer progress) throws TransferException, InterruptedException {
+        try (server) {
+            return survey(Share.of(server, excludes), progress);
+        } catch (IOException e) {
+            throw new Refused(SmbTree.describeFailure(server.address(), e));
+        }
+    }
+
+    private SurveyAnswer survey(Share share, LongConsumer progress)
+            throws IOException, TransferException, InterruptedException {
+        var survey = new ShareSurvey(share, policy.map(given -> new DueFiles(List.of(new PolicyVersion(given, 1)),
+                given.applies().account(), bucket, "", asOf)), elapsedFact, asOf);
+        survey.run(progress);
+        return toAnswer(share.name(), survey);
     }
 
     private SurveyAnswer toAnswer(String folder, ShareSurvey survey) {

@@ -28,6 +28,7 @@ import io.spillway.transfer.job.TransferJob;
 import io.spillway.transfer.job.TransferJobs;
 import io.spillway.transfer.job.Transfers;
 import io.spillway.transfer.s3.S3Source;
+import io.spillway.transfer.smb.SmbShares;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -96,14 +97,21 @@ public final class TransferRequests {
 
     /**
      * An offload of the files in the folder {@code source} that the policy of {@code bucket} would tier. {@code every}
-     * is an interval such as {@code 1d}, at which it repeats once it has started. The other fields are as for an
+     * is an interval such as {@code 1d}, at which it repeats once it has started. The source may be an address
+     * {@code smb://SERVER/SHARE/FOLDER}, whose {@code credentials} are {@code username}, {@code password} and
+     * {@code domain}. They are stored, so later requests may leave them out. The other fields are as for an
      * import.
      */
     @Serdeable
     public record WantedOffload(@Nullable String source, @Nullable String bucket, @Nullable String prefix,
             @Nullable String account, @Nullable Long rate, @Nullable List<String> exclude, @Nullable Boolean overwrite,
             @Nullable Boolean checksum, @Nullable Boolean includeSnapshots, @Nullable String every,
-            @Nullable String grant) {}
+            @Nullable String grant, @Nullable Map<String, String> credentials) {
+        @Override
+        public String toString() {
+            return "an offload to " + bucket;
+        }
+    }
 
     /**
      * Puts the files of {@code bucket} under {@code prefix} back into the share whose root is {@code folder}.
@@ -224,8 +232,9 @@ public final class TransferRequests {
         if (wanted.every() != null && every.isEmpty()) {
             throw new Refused("--every takes an interval from 1m to 1y, such as 12h or 7d");
         }
-        Route route = new Route.FromFolder(
-                transfers.sources().admit(source, verifyFolderGrant(wanted.grant(), source)));
+        Route route = new Route.FromFolder(SmbShares.isNamed(source, wanted.credentials())
+                ? transfers.smb().admit(namespace, source, wanted.credentials())
+                : transfers.sources().admit(source, verifyFolderGrant(wanted.grant(), source)));
         try {
             return jobs.shares().plan(new TransferRequest(route, resolveAccount(bucket, wanted.account()), bucket,
                     validatePrefix(wanted.prefix()), validateExcludes(wanted.exclude()), options), every,

@@ -30,6 +30,7 @@ import io.spillway.cluster.account.UsageCounter;
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.restore.RemoteRemains;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.datadirectory.DataDirectory;
@@ -60,6 +61,8 @@ import io.spillway.tiering.targets.admin.EvacuationJobs;
 import io.spillway.transfer.free.FreeJobs;
 import io.spillway.transfer.free.QuarantineWatch;
 import io.spillway.transfer.job.OffloadedShares;
+import io.spillway.transfer.job.TransferJobs;
+import io.spillway.transfer.smb.SmbShares;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -68,6 +71,8 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /** A running node: a Micronaut context with the beans of this package's factories. */
@@ -257,8 +262,25 @@ public final class Appliance implements AutoCloseable {
                 .start());
         watchQuarantines(context);
         migrateLedgers(context);
+        expireShareCredentials(context);
         context.getBean(ShutdownStack.class).add("access alarms", PeriodicTask.diskBound("access-alarms",
                 AccessAlarms.INTERVAL, () -> context.getBean(AccessAlarms.class).check()).startNow());
+    }
+
+    private static void expireShareCredentials(ApplicationContext context) {
+        TransferJobs transfers = context.getBean(TransferRequests.class).jobs();
+        SurveyJobs surveys = context.getBean(SurveyJobs.class);
+        SmbShares smb = context.getBean(SmbShares.class);
+        ClusterNode cluster = context.getBean(ClusterNode.class);
+        Supplier<Stream<SmbShares.Use>> uses = () -> Stream.concat(transfers.listFolders(),
+                surveys.list().stream().filter(job -> !job.state().isOver())
+                        .map(job -> new SmbShares.Use(new NamespaceName(job.namespace()), job.folder())));
+        context.getBean(ShutdownStack.class).add("share credentials",
+                PeriodicTask.of("share credentials", OffloadedShares.CHECK_INTERVAL, () -> {
+                    if (cluster.directory().isLeader()) {
+                        smb.deleteUnused(uses);
+                    }
+                }).start());
     }
 
     private static void watchQuarantines(ApplicationContext context) {

@@ -1,11 +1,5 @@
 package io.spillway.appliance.wiring;
 
-import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.security.SecureRandom;
-import java.time.Clock;
-import java.util.List;
-
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.node.NodeFolders;
@@ -31,7 +25,13 @@ import io.spillway.notifications.alert.ChannelStore;
 import io.spillway.tiering.targets.OpenTargets;
 import io.spillway.tiering.targets.admin.KeyRotation;
 import io.spillway.transfer.job.JobStore;
+import io.spillway.transfer.smb.SmbShares;
 import jakarta.inject.Singleton;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.List;
 
 /** Assembles the master key and the stores whose secrets it seals. */
 @Factory
@@ -108,6 +108,11 @@ final class KeyFactory {
     @Singleton
     JobStore transferRecords(SealedStateStore stateStore) {
         return new JobStore(stateStore);
+    }
+
+    @Singleton
+    SmbShares smbShares(SealedStateStore stateStore, Clock clock) {
+        return new SmbShares(stateStore, directory.levels(), clock);
     }
 
     @Singleton

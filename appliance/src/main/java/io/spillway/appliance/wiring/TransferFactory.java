@@ -42,6 +42,7 @@ import io.spillway.transfer.free.SafeLists;
 import io.spillway.transfer.job.JobStore;
 import io.spillway.transfer.job.TransferJobs;
 import io.spillway.transfer.job.Transfers;
+import io.spillway.transfer.smb.SmbShares;
 import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -82,12 +83,12 @@ final class TransferFactory {
 
     @Singleton
     TransferRequests transfers(Tiering tiering, JobStore store, TargetProviders providers, TargetRecords targets,
-            AlarmBook alarms, FreeJobs freeJobs) {
+            AlarmBook alarms, SmbShares smb, FreeJobs freeJobs) {
         Supplier<List<Path>> own = () -> providers.ownFolders(targets);
         var transfers = new Transfers(cluster.store(), cluster.imports(), cluster.batchReads(), tiering,
                 allowedFolders(TransferConfiguration.IMPORT_FOLDERS, configuration.transfer().importFolders(), own),
                 allowedFolders(TransferConfiguration.EXPORT_FOLDERS, configuration.transfer().exportFolders(), own),
-                freeJobs,
+ smb, freeJobs,
                 // Two jobs together take at most half of the store's write buffers.
                 switch (configuration.node().profile()) {
                     case SMALL -> 16;
@@ -130,9 +131,9 @@ final class TransferFactory {
     }
 
     @Singleton
-    SurveyJobs surveys(PriceCatalog prices, TargetProviders providers, TargetRecords targets) {
+    SurveyJobs surveys(SmbShares smb, PriceCatalog prices, TargetProviders providers, TargetRecords targets) {
         return shutdown.add("surveys", new SurveyJobs(allowedFolders(TransferConfiguration.IMPORT_FOLDERS,
-                configuration.transfer().importFolders(), () -> providers.ownFolders(targets)), prices::books,
+                configuration.transfer().importFolders(), () -> providers.ownFolders(targets)), smb, prices::books,
                 cluster.directory().levels(),
                 new JobRunner.Host(cluster.directory().stateStore(), cluster.directory()::isLeader, clock)));
     }

@@ -1,5 +1,10 @@
 package io.spillway.appliance.architecture;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -15,11 +20,6 @@ import io.spillway.admin.AdminClient;
 import io.spillway.appliance.node.NodeRestore;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.directory.engine.RootQueries;
-
-import static com.tngtech.archunit.base.DescribedPredicate.describe;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 /** The house of docs/internals/architecture.md: who may know whom, ourselves and the libraries. */
 @ArchTag("slow")
@@ -123,6 +123,9 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule UNBOUNDID_STAYS_IN_SINGLE_SIGN_ON = only("com.unboundid..", "io.spillway.identity.sso..");
+
+    @ArchTest
+    static final ArchRule SMBJ_STAYS_IN_ITS_PACKAGE = only("com.hierynomus..", "io.spillway.transfer.smb..");
 
     @ArchTest
     static final ArchRule JFUSE_STAYS_IN_THE_MOUNT = only("org.cryptomator..", "io.spillway.mount");

@@ -1,10 +1,7 @@
 package io.spillway.appliance.survey;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.InstantSource;
-import java.util.List;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.job.JobContract;
@@ -14,13 +11,16 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.transfer.folder.AllowedFolders;
+import io.spillway.transfer.smb.SmbShares;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class SurveyJobsTest implements JobContract {
 
@@ -31,7 +31,8 @@ class SurveyJobsTest implements JobContract {
 
     @AutoClose
     private final SurveyJobs jobs = new SurveyJobs(
-            new AllowedFolders("import.folders", () -> List.of(folder.resolve("share")), List::of), PriceBooks::builtIn,
+            new AllowedFolders("import.folders", () -> List.of(folder.resolve("share")), List::of),
+ new SmbShares(new StateStore.InMemoryStateStore(), () -> level, InstantSource.system()), PriceBooks::builtIn,
             () -> level, new JobRunner.Host(new StateStore.InMemoryStateStore(), () -> true, InstantSource.system()));
 
     @BeforeEach
@@ -51,7 +52,7 @@ class SurveyJobsTest implements JobContract {
 
     private String survey(Path share) throws Exception {
         return jobs.create(NamespaceName.DEFAULT,
-                new SurveyRequest(share.toString(), null, null, null, null, null, null, null, null)).id();
+                new SurveyRequest(share.toString(), null, null, null, null, null, null, null, null, null)).id();
     }
 
     @Override

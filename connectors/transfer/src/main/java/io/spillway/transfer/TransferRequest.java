@@ -146,13 +146,17 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
     }
 
     /**
-     * A folder on the leader.
+     * A folder on the leader, or from format level 27 on an SMB server.
      *
-     * @param path absolute and without symbolic links
+     * @param path absolute and without symbolic links, or an {@code smb://} address
      * @param inode tells the folder from an empty mount point, and from a folder of the same name on another node
      * @param granted whether a local command line named it, so that the configuration need not allow it
      */
-    public record Folder(String path, long inode, boolean granted) {}
+    public record Folder(String path, long inode, boolean granted) {
+        public boolean isOnSmb() {
+            return path.startsWith("smb://");
+        }
+    }
 
     public boolean has(Option option) {
         return options.contains(option);

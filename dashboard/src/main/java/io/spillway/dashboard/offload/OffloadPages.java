@@ -1,11 +1,5 @@
 package io.spillway.dashboard.offload;
 
-import java.math.BigDecimal;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
-
 import gg.jte.generated.precompiled.offload.JtefreeJobGenerated;
 import gg.jte.generated.precompiled.offload.JteoffloadGenerated;
 import gg.jte.generated.precompiled.offload.JtesurveyGenerated;
@@ -38,6 +32,11 @@ import io.spillway.cluster.api.text.DataSize;
 import io.spillway.dashboard.PageAccess;
 import io.spillway.dashboard.Visit;
 import io.spillway.dashboard.offload.OffloadView.Step;
+import java.math.BigDecimal;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the four steps of an offload. Offloads and put-backs continue on the page of their transfer. */
@@ -149,6 +148,10 @@ public class OffloadPages {
 
     private static Map<String, Object> toFields(Map<String, String> form, String... names) {
         Map<String, Object> fields = new HashMap<>(Visit.nonBlankFields(form, names));
+        if (!form.getOrDefault("username", "").isBlank()) {
+            fields.put("credentials",
+                    Map.of("username", form.getOrDefault("username", "").strip(), "password", form.getOrDefault("password", "")));
+        }
         Visit.nonBlankFields(form, "exclude").forEach((name, patterns) -> fields.put(name,
                 Stream.of(patterns.split(",", -1)).map(String::strip).filter(pattern -> !pattern.isEmpty()).toList()));
         return fields;

@@ -1,10 +1,16 @@
 package io.spillway.transfer.folder;
 
+import io.spillway.line.timeout.CallTimeout;
+import io.spillway.line.timeout.FolderWatch;
+import io.spillway.transfer.TransferException;
+import io.spillway.transfer.TransferException.Refused;
+import io.spillway.transfer.TransferRequest.Folder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -12,12 +18,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-
-import io.spillway.line.timeout.CallTimeout;
-import io.spillway.line.timeout.FolderWatch;
-import io.spillway.transfer.TransferException;
-import io.spillway.transfer.TransferException.Refused;
-import io.spillway.transfer.TransferRequest.Folder;
 
 /**
  * Decides which folders of this node transfers of one direction may use.
@@ -27,6 +27,9 @@ import io.spillway.transfer.TransferRequest.Folder;
  * @param own the data directory, volumes and folder targets, which are never allowed
  */
 public record AllowedFolders(String setting, Supplier<List<Path>> roots, Supplier<List<Path>> own) {
+    /** The message does not repeat the address, which may hold a password. */
+    public static final String SMB_REFUSAL = "only survey and offload take an smb:// address; mount the share, and name"
+            + " its folder";
     /** The last successfully resolved real path of each configured folder and target. */
     private static final Map<Path, Path> RESOLVED = new ConcurrentHashMap<>();
 
@@ -42,6 +45,9 @@ public record AllowedFolders(String setting, Supplier<List<Path>> roots, Supplie
      * @param granted the inode that a local CLI sees there; empty for other callers
      */
     public Folder admit(String text, OptionalLong granted) throws Refused {
+        if (text.toLowerCase(Locale.ROOT).startsWith("smb:")) {
+            throw new Refused(SMB_REFUSAL);
+        }
         if (!text.startsWith("/") || text.indexOf('\0') >= 0) {
             throw new Refused(
                     "the folder " + text + " is not an absolute path; the appliance has another working directory");
@@ -104,7 +110,8 @@ public record AllowedFolders(String setting, Supplier<List<Path>> roots, Supplie
      * Returns an error message if the folder hangs. It never blocks, and must be called repeatedly to detect a hang.
      */
     public static Optional<String> detectHang(Folder folder) {
-        return FolderWatch.of(FileNames.path(folder.path())).checkForHang();
+        // Requests to an SMB server have their own timeout.
+        return folder.isOnSmb() ? Optional.empty() : FolderWatch.of(FileNames.path(folder.path())).checkForHang();
     }
 
     /** Resolves a root or a folder of the appliance. One that hangs must not hold up transfers that do not use it. */

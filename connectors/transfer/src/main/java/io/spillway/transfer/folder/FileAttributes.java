@@ -1,5 +1,11 @@
 package io.spillway.transfer.folder;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ImportedAttributes;
+import io.spillway.cluster.api.object.ObjectFilters;
+import io.spillway.cluster.api.object.ObjectStat;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -11,13 +17,6 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.UUID;
 
-import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.cluster.api.object.ImportedAttributes;
-import io.spillway.cluster.api.object.ObjectFilters;
-import io.spillway.cluster.api.object.ObjectStat;
-
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 /**
  * What an import keeps of a file beyond its {@link FileMetadata}, in a system attribute that clients cannot write.
  * {@code docs/internals/formats/file-attributes.md} describes the fields.
@@ -27,8 +26,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 public record FileAttributes(Map<String, String> fields, Map<String, String> xattrs) {
     /** Most files have nothing more to keep. */
     public static final FileAttributes PLAIN = new FileAttributes(Map.of(), Map.of());
+    /** The extended attribute that holds the creation time of a file from an SMB server. */
+    public static final String CREATION_TIME = "user.cifs.creationtime";
+
     /** Listings and packs hold the attributes of a thousand objects in memory. This fits 16 KiB of values. */
-    private static final int MAX_ENCODED_CHARS = 24_000;
+    public static final int MAX_ENCODED_CHARS = 24_000;
     private static final int SPECIAL_MODE_BITS = 07000;
     private static final String XATTR_PREFIX = "x:";
     private static final String MODE = "mode";
@@ -145,7 +147,7 @@ public record FileAttributes(Map<String, String> fields, Map<String, String> xat
         if (omitsAcls() != stored.omitsAcls() || !FileAcls.select(xattrs).equals(FileAcls.select(stored.xattrs))) {
             return Optional.of("ACL");
         }
-        if (omitsXattrs() != stored.omitsXattrs() || !withoutAcls().equals(stored.withoutAcls())) {
+        if (omitsXattrs() != stored.omitsXattrs() || !selectCompared().equals(stored.selectCompared())) {
             return Optional.of("extended attributes");
         }
         boolean linked = fields.containsKey(INODE) || stored.fields.containsKey(INODE);
@@ -162,6 +164,13 @@ public record FileAttributes(Map<String, String> fields, Map<String, String> xat
                 : stored.mode().get() == file.mode() && stored.wasImportedAs(object.ref().key())
                         && stored.agreesWith(FileMetadata.read(metadata, folder));
         return shown.or(() -> restorable ? Optional.empty() : Optional.of("mode"));
+    }
+
+    /** Samba derives a missing creation time from the other times, so that a read can change it. */
+    private Map<String, String> selectCompared() {
+        Map<String, String> compared = withoutAcls();
+        compared.remove(CREATION_TIME);
+        return compared;
     }
 
     /** Returns whether the metadata still has the mode and the owner that the import wrote. */

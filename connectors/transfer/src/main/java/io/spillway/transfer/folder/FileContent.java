@@ -1,44 +1,34 @@
 package io.spillway.transfer.folder;
 
+import io.spillway.cluster.api.imports.DirectObject;
+import io.spillway.line.BulkInput;
+import io.spillway.line.pace.Throttle;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
-import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 
-import io.spillway.cluster.api.imports.DirectObject;
-import io.spillway.line.BulkInput;
-import io.spillway.line.pace.Throttle;
-
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
-
 /** Rereads a file for the parts of an upload. The store compares each block with the file's first read. */
-record FileContent(Path path, FileStatus listed, Throttle throttle) implements DirectObject.Content {
-    private static final MethodHandle LSEEK = Libc.function("lseek",
-            FunctionDescriptor.of(JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_INT));
-    private static final int SEEK_SET = 0;
+record FileContent(FileTree tree, String name, FileStatus listed, Throttle throttle) implements DirectObject.Content {
+    
     /** Parts travel on virtual threads, whose carriers a hung share would block. Each part uses one thread here. */
     private static final Executor READERS = Executors
             .newCachedThreadPool(Thread.ofPlatform().daemon().name("reread-", 0).factory());
     /** Bounds the busy readers, and so the pool. Further parts wait for their turn. */
     private static final Semaphore READ_PERMITS = new Semaphore(256);
 
-    private interface Read {
-        int run() throws IOException;
+    private interface Read<T> {
+        T run() throws IOException;
     }
 
     @Override
     public InputStream open(long offset) throws IOException {
-        int descriptor = onPlatformThread(() -> openAt(offset));
+        SourceFile file = onPlatformThread(() -> openAt(offset));
         return new BulkInput() {
             private boolean closed;
 
@@ -47,47 +37,52 @@ record FileContent(Path path, FileStatus listed, Throttle throttle) implements D
                 if (closed) {
                     throw new ClosedChannelException();
                 }
-                int read = onPlatformThread(() -> Posix.read(descriptor, path, ByteBuffer.wrap(into, from, length)));
-                throttle.acquire(read);
-                return read == 0 && length > 0 ? -1 : read;
+                int read = onPlatformThread(() -> length == 0 ? 0 : file.read(ByteBuffer.wrap(into, from, length)));
+                throttle.acquire(Math.max(0, read));
+                return read;
             }
 
             @Override
             public synchronized void close() throws IOException {
                 if (!closed) {
                     closed = true;
-                    Posix.close(descriptor, path);
+                    file.close();
                 }
             }
         };
     }
 
-    private int openAt(long offset) throws IOException {
-        int descriptor = Posix.open(path);
-        try (Arena arena = Arena.ofConfined()) {
-            if (!listed.isUnchanged(FileStatus.read(Path.of("/proc/self/fd/" + descriptor)))) {
-                throw new DirectObject.ChangedException();
-            }
-            Libc.call(arena, path, state -> (long) LSEEK.invokeExact(state, descriptor, offset, SEEK_SET));
-            return descriptor;
+    private SourceFile openAt(long offset) throws IOException {
+        SourceFile file = tree.open(name, listed);
+        try {
+            file.skipTo(offset);
+            return file;
         } catch (IOException e) {
-            Posix.close(descriptor, path);
+            file.close();
             throw e;
         }
     }
 
-    private int onPlatformThread(Read read) throws IOException {
+    private static <T> T runUnlessChanged(Read<T> read) throws IOException {
+        try {
+            return read.run();
+        } catch (SourceFile.Changed _) {
+            throw new DirectObject.ChangedException();
+        }
+    }
+
+    private <T> T onPlatformThread(Read<T> read) throws IOException {
         if (throttle.isStopped()) {
             throw new IOException("the job was stopped");
         }
         if (!Thread.currentThread().isVirtual()) {
-            return read.run();
+            return runUnlessChanged(read);
         }
         READ_PERMITS.acquireUninterruptibly();
         try {
             return CompletableFuture.supplyAsync(() -> {
                 try {
-                    return read.run();
+                    return runUnlessChanged(read);
                 } catch (IOException e) {
                     throw new CompletionException(e);
                 }

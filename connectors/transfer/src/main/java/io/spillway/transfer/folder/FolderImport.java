@@ -1,17 +1,5 @@
 package io.spillway.transfer.folder;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-
 import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
@@ -28,7 +16,6 @@ import io.spillway.transfer.Tally;
 import io.spillway.transfer.Transfer;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferRequest;
-import io.spillway.transfer.TransferRequest.Folder;
 import io.spillway.transfer.TransferRequest.Option;
 import io.spillway.transfer.bucket.Bucket;
 import io.spillway.transfer.bucket.BucketWriter;
@@ -38,6 +25,13 @@ import io.spillway.transfer.bucket.Forecast;
 import io.spillway.transfer.bucket.OffloadTargets;
 import io.spillway.transfer.bucket.PacksAhead;
 import io.spillway.transfer.folder.FolderWalk.Entry;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Copies a folder into a bucket. Each object gets its file's modification time as its last-modified time. */
 public final class FolderImport implements Transfer {
@@ -54,19 +48,18 @@ public final class FolderImport implements Transfer {
     final Forecast forecast;
     final Throttle throttle;
     final boolean rulesReadMetadata;
-    private final Folder folder;
-    private final AllowedFolders allowed;
+    final FileTree tree;
     final DirectImport direct;
     final ReadEvidence reads;
     /** Each walk reads it again. */
     private volatile TopFolder topFolder = TopFolder.UNKNOWN;
 
-    public FolderImport(TransferRequest request, Folder folder, AllowedFolders allowed, Bucket bucket,
+    /** @param tree is closed with this import */
+    public FolderImport(TransferRequest request, FileTree tree, Bucket bucket,
             BucketWriter writer, Forecast forecast, Throttle throttle, DirectTargets targets) {
         this.direct = new DirectImport(request, forecast, writer, targets);
         this.request = request;
-        this.folder = folder;
-        this.allowed = allowed;
+        this.tree = tree;
         this.bucket = bucket;
         this.writer = writer;
         this.forecast = forecast;
@@ -78,12 +71,12 @@ public final class FolderImport implements Transfer {
     @Override
     public List<Notice> check() throws TransferException {
         List<Notice> notices = new ArrayList<>();
-        try (Stream<Path> entries = Files.list(allowed.open(folder))) {
-            List<String> first = entries.limit(ENTRIES_SEEN).map(entry -> entry.getFileName().toString()).toList();
+        try {
+            List<String> first = listFirstNames();
             if (first.isEmpty()) {
-                notices.add(new Notice(folder.path() + " is empty. Is the share mounted?", true));
+                notices.add(new Notice(request.source() + " is empty. Is the share mounted?", true));
             } else if (first.stream().allMatch(ShareNames::isMadeByTheSystem)) {
-                throw new TransferException.Refused(folder.path() + " holds only " + String.join(" and ", first)
+                throw new TransferException.Refused(request.source() + " holds only " + String.join(" and ", first)
                         + "; mount the share, or name the folder in it that you want to import");
             } else if (!request.has(Option.ALL_FOLDERS)) {
                 notices.add(
@@ -96,9 +89,26 @@ public final class FolderImport implements Transfer {
         return notices;
     }
 
+    /** Returns enough of the top folder's names to tell a share from its bare mount point. */
+    public List<String> listFirstNames() throws IOException, TransferException {
+        tree.requireReachable();
+        List<String> first = new ArrayList<>();
+        tree.list("", name -> first.add(name) && first.size() < ENTRIES_SEEN);
+        return first;
+    }
+
+    public FileStatus stat(String name) throws IOException {
+        return tree.stat(name);
+    }
+
+    @Override
+    public void close() {
+        tree.close();
+    }
+
     public List<Notice> checkTopFolder() throws TransferException {
         return omitsTopFolderAcl()
-                ? List.of(new Notice("The ACL of " + folder.path() + " itself is too large to be copied. An export"
+                ? List.of(new Notice("The ACL of " + request.source() + " itself is too large to be copied. An export"
                         + " gives its folder a mode that grants no more; set the ACL there yourself.", false))
                 : List.of();
     }
@@ -112,7 +122,8 @@ public final class FolderImport implements Transfer {
     }
 
     private TopFolder readTopFolder() throws IOException, TransferException {
-        return TopFolder.read(allowed.open(folder), TopFolder.depthOf(request.prefix()));
+        tree.requireReachable();
+        return tree.readTopFolder( TopFolder.depthOf(request.prefix()));
     }
 
     TopFolder topFolder() {
@@ -120,7 +131,7 @@ public final class FolderImport implements Transfer {
     }
 
     private String unreadable(IOException e) {
-        return "the appliance cannot read the folder " + folder.path() + " (" + Posix.reason(e)
+        return "the appliance cannot read the folder " + request.source() + " (" + Posix.reason(e)
                 + "); give the user of the service read access to it";
     }
 
@@ -147,7 +158,7 @@ public final class FolderImport implements Transfer {
     public FolderWalk walk(String after, Excludes excludes) throws TransferException {
         try {
             topFolder = readTopFolder().withoutOversizedAcls();
-            return new FolderWalk(allowed.open(folder), after, excludes, allowed.ownFolders(), FolderWalk.BATCH);
+            return new FolderWalk(tree, after, excludes,  FolderWalk.BATCH);
         } catch (IOException e) {
             throw new TransferException.Unreachable(unreadable(e));
         }
@@ -173,7 +184,7 @@ public final class FolderImport implements Transfer {
 
     /** Fails the attempt if the share is unmounted, instead of reporting each file as a failure. */
     public void requireMounted() throws TransferException {
-        Path _ = allowed.open(folder);
+        tree.requireReachable();
         Mounts.require(request.offload().map(TransferRequest.Offload::mounts).orElse(List.of()));
     }
 
@@ -233,11 +244,20 @@ public final class FolderImport implements Transfer {
             // A clash among the objects of other clients is no fault of this import.
             if (compared.findings().size() < MAX_CLASHES && name.indexOf('\0') < 0
                     && !("/" + name + "/").contains("/../")
-                    && Files.exists(FileNames.path(folder.path() + "/" + name), LinkOption.NOFOLLOW_LINKS)) {
+                    && exists(name)) {
                 compared.report(Kind.DIFFERENT, name, "the bucket has a file and a folder of this name, and an export"
                         + " cannot write both; rename or delete the older one in the bucket");
             }
         });
+    }
+
+    private boolean exists(String name) {
+        try {
+            var _ = tree.stat(name);
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     /** Files that share one page of the bucket, their syncs and one log command. */
@@ -267,6 +287,7 @@ public final class FolderImport implements Transfer {
             }
             files = files.stream().filter(file -> !file.isStored()).toList();
             super.copy(tally);
+            tree.requireReachable();
             if (direct.targets() instanceof OffloadTargets targets) {
                 targets.moveLocal(request.bucket(), offloaded().stream()
                         .collect(Collectors.toMap(ImportedFile::key, file -> file.offloadMove().orElseThrow())));
@@ -276,6 +297,8 @@ public final class FolderImport implements Transfer {
         @Override
         public void plan(Tally tally) throws TransferException, ObjectStoreException {
             super.plan(tally);
+            // Attributes that a lost connection hid must not count as changes.
+            tree.requireReachable();
             offloaded().forEach(file -> tally.add(Tally.Count.DUE, file.bytes()));
         }
 
@@ -293,6 +316,7 @@ public final class FolderImport implements Transfer {
                 }
             }
             super.compare(tally);
+            tree.requireReachable();
         }
 
         private List<ImportedFile> offloaded() {

@@ -1,9 +1,10 @@
 package io.spillway.transfer.folder;
 
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.transfer.Excludes;
+import io.spillway.transfer.Finding.Kind;
+import io.spillway.transfer.ShareNames;
 import java.io.IOException;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -19,11 +20,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
-
-import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.transfer.Excludes;
-import io.spillway.transfer.Finding.Kind;
-import io.spillway.transfer.ShareNames;
 
 /**
  * Walks a tree depth first, each folder in the order of its names, so that one name is enough to resume. Follows no
@@ -44,7 +40,7 @@ public final class FolderWalk {
             .newCachedThreadPool(Thread.ofPlatform().daemon().name("walk-", 0).factory());
 
     private final Excludes excludes;
-    private final Set<Path> own;
+    private final FileTree tree;
     private final int batch;
     /** The remaining steps, in walk order. */
     private final Deque<Step> steps = new ArrayDeque<>();
@@ -56,7 +52,7 @@ public final class FolderWalk {
         String name();
 
         /** A file, a link or a folder. */
-        record Found(String name, Path path, FileStatus status, boolean emptyFolder) implements Entry {}
+        record Found(String name, FileStatus status, boolean emptyFolder) implements Entry {}
 
         record LeftOut(String name, Kind kind, String detail) implements Entry {}
     }
@@ -68,10 +64,14 @@ public final class FolderWalk {
      * @param own folders not to enter
      */
     public FolderWalk(Path root, String after, Excludes excludes, Set<Path> own, int batch) throws IOException {
+        this(new LocalTree(root, own), after, excludes, batch);
+    }
+
+    public FolderWalk(FileTree tree, String after, Excludes excludes, int batch) throws IOException {
         this.excludes = excludes;
-        this.own = own;
+        this.tree = tree;
         this.batch = batch;
-        steps.push(new Level(root, "", after, () -> true));
+        steps.push(new Level("", after, () -> true));
     }
 
     public Optional<Entry> next() {
@@ -152,7 +152,6 @@ public final class FolderWalk {
 
     /** Visits one entry of a folder. */
     private final class Visit implements Step {
-        private final Path folder;
         private final String segment;
         private final String name;
         /** Whether the entry was already returned before the checkpoint from which this walk resumes. */
@@ -164,7 +163,6 @@ public final class FolderWalk {
         private Optional<Level> contents = Optional.empty();
 
         Visit(Level level, String segment) {
-            this.folder = level.folder;
             this.segment = segment;
             name = level.prefix + segment;
             seen = segment.equals(level.resumeAt);
@@ -193,20 +191,19 @@ public final class FolderWalk {
         }
 
         private void examine(BooleanSupplier mayReadName) throws IOException {
-            Path path = FileNames.resolve(folder, segment);
-            FileStatus status = FileStatus.of(path);
+            FileStatus status = tree.stat(name);
             Entry found = switch (status.type()) {
-                case FileStatus.FOLDER -> enter(path, status, mayReadName);
-                case FileStatus.FILE, FileStatus.LINK -> new Entry.Found(name, path, status, false);
+                case FileStatus.FOLDER -> enter(status, mayReadName);
+                case FileStatus.FILE, FileStatus.LINK -> new Entry.Found(name, status, false);
                 default -> new Entry.LeftOut(name, Kind.SPECIAL_FILE, "");
             };
             entry = seen ? Optional.empty() : Optional.of(found);
             examined = true;
         }
 
-        private Entry enter(Path path, FileStatus status, BooleanSupplier mayReadName) throws IOException {
+        private Entry enter( FileStatus status, BooleanSupplier mayReadName) throws IOException {
             String prefix = name + "/";
-            if (own.contains(path)) {
+            if (tree.isOwnFolder(name)) {
                 return new Entry.LeftOut(prefix, Kind.OWN_FOLDER, "");
             }
             if (excludes.isSnapshot(segment)) {
@@ -215,9 +212,9 @@ public final class FolderWalk {
             if (prefix.length() > ObjectKey.MAX_BYTES) {
                 return new Entry.LeftOut(prefix, Kind.BAD_NAME, "a key has at most " + ObjectKey.MAX_BYTES + " bytes");
             }
-            Level level = new Level(path, prefix, resumeBelow, mayReadName);
+            Level level = new Level(prefix, resumeBelow, mayReadName);
             contents = Optional.of(level);
-            return new Entry.Found(prefix, path, status, level.empty);
+            return new Entry.Found(prefix,  status, level.empty);
         }
     }
 
@@ -229,18 +226,18 @@ public final class FolderWalk {
 
     /** Iterates over one folder, holding no file descriptor between batches. */
     private final class Level implements Step {
-        private final Path folder;
         private final String prefix;
         private final String resumeAt;
         private final boolean resumeInside;
         private final String resumeBelow;
         private Iterator<String> names;
         private String last = "";
+        /** The last name of a batch that does not hold all remaining names. */
+        private String ceiling = "";
         private boolean more;
         private boolean empty = true;
 
-        Level(Path folder, String prefix, String after, BooleanSupplier mayReadName) throws IOException {
-            this.folder = folder;
+        Level(String prefix, String after, BooleanSupplier mayReadName) throws IOException {
             this.prefix = prefix;
             int slash = after.indexOf('/');
             resumeInside = slash >= 0;
@@ -252,27 +249,23 @@ public final class FolderWalk {
         /** Reads the next batch of names in sorted order. */
         private Iterator<String> read(BooleanSupplier mayReadName) throws IOException {
             List<String> smallest = new ArrayList<>();
-            String ceiling = "";
-            try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
-                for (Path entry : entries) {
-                    if (!mayReadName.getAsBoolean()) {
-                        throw new IOException("the folder is too large to be read ahead");
-                    }
-                    empty = false;
-                    String name = FileNames.name(entry);
-                    if (name.compareTo(last) > 0 && name.compareTo(resumeAt) >= 0
-                            && (ceiling.isEmpty() || name.compareTo(ceiling) < 0)) {
-                        smallest.add(name);
-                    }
-                    if (smallest.size() > batch + batch / 2) {
-                        smallest.sort(null);
-                        smallest.subList(batch, smallest.size()).clear();
-                        ceiling = smallest.getLast();
-                    }
+            ceiling = "";
+            tree.list(prefix, name -> {
+                if (!mayReadName.getAsBoolean()) {
+                    throw new IOException("the folder is too large to be read ahead");
                 }
-            } catch (DirectoryIteratorException e) {
-                throw new IOException(String.valueOf(e.getMessage()), e);
-            }
+                empty = false;
+                if (name.compareTo(last) > 0 && name.compareTo(resumeAt) >= 0
+                        && (ceiling.isEmpty() || name.compareTo(ceiling) < 0)) {
+                    smallest.add(name);
+                }
+                if (smallest.size() > batch + batch / 2) {
+                    smallest.sort(null);
+                    smallest.subList(batch, smallest.size()).clear();
+                    ceiling = smallest.getLast();
+                }
+                return true;
+            });
             more = !ceiling.isEmpty();
             smallest.sort(null);
             return smallest.iterator();

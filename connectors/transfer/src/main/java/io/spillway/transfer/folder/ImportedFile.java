@@ -1,17 +1,5 @@
 package io.spillway.transfer.folder;
 
-import java.io.IOException;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-
 import io.spillway.cluster.api.imports.DirectObject;
 import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -37,6 +25,17 @@ import io.spillway.transfer.bucket.BucketWriter;
 import io.spillway.transfer.bucket.DirectImport;
 import io.spillway.transfer.bucket.PacksAhead;
 import io.spillway.transfer.folder.FolderWalk.Entry;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One file of a {@link FolderImport}. It plans, copies and compares itself against the object of its key. */
@@ -134,7 +133,7 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
 
     private FileAttributes readAttributes() throws IOException {
         if (attributes == null) {
-            attributes = FileAttributes.read(entry.path(), entry.status(), key);
+            attributes = FileAttributes.of(entry.status(), job.tree.readAttributes(name(), entry.status()), key);
         }
         return attributes;
     }
@@ -161,7 +160,7 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
         FileStatus file = entry.status();
         // The access check costs a round trip. If an ACL denies what the mode allows, the copy reports it.
         if (file.type() == FileStatus.FILE && (file.mode() & READ_BY_ALL) != READ_BY_ALL
-                && !Posix.mayAccess(entry.path(), Posix.R_OK)) {
+                && !job.tree.mayRead(name())) {
             tally.report(Kind.UNREADABLE, name(), "Permission denied");
             return;
         }
@@ -227,7 +226,7 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
             return;
         }
         try (BucketWriter.Write write = job.writer.begin(file.length(), localBytes);
-                SourceFile source = SourceFile.open(entry.path(), file)) {
+                SourceFile source = job.tree.open(name(), file)) {
             write.add(batch, putRequest(file, source), history(file), source);
         } catch (IOException | ObjectStoreException.PreconditionFailed | ObjectStoreException.NoSuchKey
                 | ObjectStoreException.RetentionTooLong _) {
@@ -264,7 +263,7 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
         }
         for (int attempt = 0; attempt < MAX_READ_ATTEMPTS; attempt++) {
             try {
-                FileStatus file = attempt == 0 ? entry.status() : FileStatus.of(entry.path());
+                FileStatus file = attempt == 0 ? entry.status() : job.tree.stat(name());
                 if (file.type() != entry.status().type()) {
                     break;
                 }
@@ -275,6 +274,9 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
                 // The file or the object has changed since it was looked at.
                 job.throttle.throwIfStopped();
                 reloadObject();
+            } catch (FileTree.InUseException e) {
+                tally.report(Kind.UNSTABLE, name(), Posix.reason(e));
+                return;
             } catch (DirectObject.TooLargeException e) {
                 tally.report(Kind.TOO_LARGE, name(), String.valueOf(e.getMessage()));
                 return;
@@ -304,15 +306,15 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
                 return;
             }
             try (BucketWriter.Write write = job.writer.begin(file.length(), 0);
-                    SourceFile source = SourceFile.open(entry.path(), file)) {
+                    SourceFile source = job.tree.open(name(), file)) {
                 job.direct.uploadAlone(offloadMove.get(), write, putRequest(file, source), history(file), source,
-                        new FileContent(entry.path(), file, job.throttle));
+                        new FileContent(job.tree, name(), file, job.throttle));
             }
             tally.add(Count.COPIED, file.length());
             tally.add(offloadMove.get(), new Tally.Amount(1, file.length()));
         } else if (mayWrite(file)) {
             try (BucketWriter.Write write = job.writer.begin(file.length());
-                    SourceFile source = SourceFile.open(entry.path(), file)) {
+                    SourceFile source = job.tree.open(name(), file)) {
                 tally.add(Count.COPIED, write.put(putRequest(file, source), history(file), source).size());
             }
         } else {
@@ -375,8 +377,12 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
     }
 
     private boolean contentsMatch(ObjectStat object, FileStatus file) throws IOException {
-        return !job.request.has(Option.CHECKSUM)
-                || SourceFile.etag(entry.path(), file, object.partSizes(), job.throttle).equals(object.etag());
+        if (!job.request.has(Option.CHECKSUM)) {
+            return true;
+        }
+        try (SourceFile source = job.tree.open(name(), file)) {
+            return source.computeEtag(object.partSizes(), job.throttle).equals(object.etag());
+        }
     }
 
     /** Whether the object is newer than the file, so that replacing it could lose data. */
@@ -418,7 +424,7 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
                 tally.report(Kind.ACL, name(), "it exceeds 16 KiB");
             }
             if (readAttributes().omitsXattrs()) {
-                tally.report(Kind.EXTENDED_ATTRIBUTES, name(), "those beyond 16 KiB");
+                tally.report(Kind.EXTENDED_ATTRIBUTES, name(), "those beyond 16 KiB, including streams");
             }
         } catch (NoSuchFileException _) {
             // The file was deleted, so there is nothing to report.
@@ -428,7 +434,7 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
     }
 
     private ObjectAttributes attributes(FileStatus file, SourceFile source) throws IOException {
-        FileAttributes kept = FileAttributes.read(source.location(), file, key);
+        FileAttributes kept = FileAttributes.of(file, source.readAttributes(), key);
         attributes = kept;
         Map<String, String> metadata = FileMetadata.write(kept.narrow(file));
         if (!source.metadata().isEmpty()) {

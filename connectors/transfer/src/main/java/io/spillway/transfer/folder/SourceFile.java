@@ -1,18 +1,24 @@
 package io.spillway.transfer.folder;
 
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.object.ObjectSource;
+import io.spillway.line.pace.Throttle;
+import io.spillway.transfer.PartsDigest;
 import java.io.Closeable;
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-
-import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
-import io.spillway.cluster.api.object.ObjectSource;
-import io.spillway.line.pace.Throttle;
-import io.spillway.transfer.PartsDigest;
+import java.util.SortedMap;
 
 /**
  * The bytes of a file, link or folder as the body of a write. The last read fails if the file has changed since it was
@@ -25,13 +31,13 @@ public abstract class SourceFile implements ObjectSource, Closeable {
     private final long length;
 
     /** The file is not the one that was listed, or somebody is writing to it. */
-    static final class Changed extends IOException {
-        Changed() {
+    public static final class Changed extends IOException {
+        public Changed() {
             super("it changed while it was read");
         }
     }
 
-    private SourceFile(long length) {
+    protected SourceFile(long length) {
         this.length = length;
     }
 
@@ -44,15 +50,17 @@ public abstract class SourceFile implements ObjectSource, Closeable {
         return new SourceFile(bytes.remaining()) {
             @Override
             public int read(ByteBuffer target) {
-                int count = Math.min(bytes.remaining(), target.remaining());
-                target.put(bytes.slice(bytes.position(), count));
-                bytes.position(bytes.position() + count);
-                return count == 0 ? -1 : count;
+                return bytes.hasRemaining() ? drain(bytes, target) : -1;
             }
 
             @Override
-            Path location() {
-                return path;
+            protected void skipTo(long offset) {
+                bytes.position(Math.toIntExact(offset));
+            }
+
+            @Override
+            protected SortedMap<String, String> readAttributes() throws IOException {
+                return new Xattrs(path).readAll(listed);
             }
 
             @Override
@@ -65,22 +73,37 @@ public abstract class SourceFile implements ObjectSource, Closeable {
         };
     }
 
-    /** Reads a file to compute the ETag that it would have with these parts. */
+    /** Moves as many bytes as fit, and returns their number. */
+    protected static int drain(ByteBuffer bytes, ByteBuffer target) {
+        int count = Math.min(bytes.remaining(), target.remaining());
+        target.put(bytes.slice(bytes.position(), count));
+        bytes.position(bytes.position() + count);
+        return count;
+    }
+
     public static String etag(Path path, FileStatus listed, List<Long> partSizes, Throttle throttle)
             throws IOException {
-        PartsDigest digest = new PartsDigest(ChecksumAlgorithm.MD5, partSizes);
-        ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(listed.size(), 1, BLOCK));
         try (SourceFile file = open(path, listed)) {
-            while (file.read(buffer.clear()) >= 0) {
-                throttle.throttleAndCount(buffer.position());
-                digest.update(buffer.array(), buffer.position());
-            }
+            return file.computeEtag(partSizes, throttle);
+        }
+    }
+
+    /** Reads the file to compute the ETag that it would have with these parts. */
+    String computeEtag(List<Long> partSizes, Throttle throttle) throws IOException {
+        PartsDigest digest = new PartsDigest(ChecksumAlgorithm.MD5, partSizes);
+        ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(length, 1, BLOCK));
+        while (read(buffer.clear()) >= 0) {
+            throttle.throttleAndCount(buffer.position());
+            digest.update(buffer.array(), buffer.position());
         }
         return digest.etag();
     }
 
-    /** Returns the path through which the attributes of these very bytes are read. */
-    abstract Path location();
+    /** Reads the attributes of the very file that has these bytes. */
+    protected abstract SortedMap<String, String> readAttributes() throws IOException;
+
+    /** Sets the offset of the first read, and fails if the file has changed since it was listed. */
+    protected abstract void skipTo(long offset) throws IOException;
 
     boolean isSparse() throws IOException {
         return false;
@@ -102,6 +125,10 @@ public abstract class SourceFile implements ObjectSource, Closeable {
     }
 
     private static final class Regular extends SourceFile {
+        private static final MethodHandle LSEEK = Libc.function("lseek",
+                FunctionDescriptor.of(JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_INT));
+        private static final int SEEK_SET = 0;
+
         private final Path path;
         private final FileStatus listed;
         private final int descriptor;
@@ -152,8 +179,17 @@ public abstract class SourceFile implements ObjectSource, Closeable {
         }
 
         @Override
-        Path location() {
-            return opened;
+        protected SortedMap<String, String> readAttributes() throws IOException {
+            return new Xattrs(opened).readAll(listed);
+        }
+
+        @Override
+        protected void skipTo(long offset) throws IOException {
+            requireUnchanged();
+            try (Arena arena = Arena.ofConfined()) {
+                Libc.call(arena, path, state -> (long) LSEEK.invokeExact(state, descriptor, offset, SEEK_SET));
+            }
+            left = listed.size() - offset;
         }
 
         @Override

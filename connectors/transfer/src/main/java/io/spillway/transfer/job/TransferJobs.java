@@ -1,16 +1,5 @@
 package io.spillway.transfer.job;
 
-import java.time.Duration;
-import java.time.Instant;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
-import java.util.random.RandomGenerator;
-
 import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.job.JobAction;
@@ -30,6 +19,18 @@ import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.job.TransferJob.Phase;
 import io.spillway.transfer.job.TransferJob.Progress;
+import io.spillway.transfer.smb.SmbShares;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Imports and exports. A pause gives up the objects that are being copied; they begin again when the job is resumed.
@@ -66,6 +67,15 @@ public final class TransferJobs extends JobRunner<TransferJob> {
 
     public OffloadedShares shares() {
         return shares;
+    }
+
+    /** Returns the folders of the offloaded shares and of the open jobs. */
+    public Stream<SmbShares.Use> listFolders() {
+        return Stream
+                .concat(shares.list().stream().map(OffloadedShare::last),
+                        list().stream().filter(job -> !job.state().isOver()))
+                .map(TransferJob::request).map(request -> new SmbShares.Use(request.bucket().namespace(),
+                        request.isExport() ? request.destination() : request.source()));
     }
 
     /** Returns the plan's findings until the job starts copying, then those of the copy and the comparison. */

@@ -25,13 +25,16 @@ import io.spillway.transfer.bucket.ReadBack;
 import io.spillway.transfer.bucket.Tiering;
 import io.spillway.transfer.export.FolderExport;
 import io.spillway.transfer.folder.AllowedFolders;
+import io.spillway.transfer.folder.FileTree;
 import io.spillway.transfer.folder.FolderImport;
+import io.spillway.transfer.folder.LocalTree;
 import io.spillway.transfer.free.FreeJobs;
 import io.spillway.transfer.job.TransferJob.Survey;
 import io.spillway.transfer.offload.FolderOffload;
 import io.spillway.transfer.offload.Selection;
 import io.spillway.transfer.s3.S3Import;
 import io.spillway.transfer.s3.S3Source;
+import io.spillway.transfer.smb.SmbShares;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +49,7 @@ import java.util.stream.Stream;
  * @param threads how many files one job handles at a time, and how many objects it writes at a time
  */
 public record Transfers(ObjectStore store, ObjectImports imports, BatchReads reads, Tiering tiering,
-        AllowedFolders sources, AllowedFolders destinations, FreeJobs freeJobs,
+        AllowedFolders sources, AllowedFolders destinations, SmbShares smb, FreeJobs freeJobs,
         int threads, InstantSource clock, FormatLevels levels) {
     Transfer open(TransferJob job, Map<String, String> credentials, FreeSpace space, Throttle throttle,
             Selection selection)
@@ -68,11 +71,11 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
         return switch (request.route()) {
             case Route.FromFolder(Folder folder) when request.offload().isPresent() ->
                 new FolderOffload(request, job.begun(), job.progress().of(TransferJob.Phase.PLAN),
-                        new FolderImport(request, folder, sources, bucket, writer, forecast, throttle,
-                                tiering.offloadTargets()),
+                        new FolderImport(request, openSource(request, folder), bucket, writer, forecast, throttle,
+ tiering.offloadTargets()),
                         bucket, forecast.policies(), tiering.offloadTargets(), selection, throttle);
             case Route.FromFolder(Folder folder) ->
-                new FolderImport(request, folder, sources, bucket, writer, forecast, throttle,
+                new FolderImport(request, openSource(request, folder), bucket, writer, forecast, throttle,
                         tiering.directTargets());
             case Route.ToFolder(Folder folder) ->
                 new FolderExport(request, request.putBackPath().orElse(""), folder,
@@ -82,6 +85,10 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
             case Route.FromS3 s3 ->
                 new S3Import(request, new S3Source(s3, credentials, throttle), bucket, writer, forecast, throttle);
         };
+    }
+
+    private FileTree openSource(TransferRequest request, Folder folder) throws TransferException {
+        return folder.isOnSmb() ? smb.open(request.bucket().namespace(), folder.path()) : LocalTree.of(folder, sources);
     }
 
     /** Files may also return to any folder from which they may be removed. */

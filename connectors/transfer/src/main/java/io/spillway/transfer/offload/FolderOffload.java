@@ -1,19 +1,5 @@
 package io.spillway.transfer.offload;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.List;
-import java.util.Optional;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -35,12 +21,22 @@ import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.bucket.Bucket;
 import io.spillway.transfer.bucket.OffloadTargets;
-import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.FolderImport;
 import io.spillway.transfer.folder.FolderWalk;
 import io.spillway.transfer.folder.FolderWalk.Entry;
 import io.spillway.transfer.folder.Posix;
+import io.spillway.transfer.smb.SmbAddress;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * An import of the files that are due, with their parent folders. Each file goes straight to its target, so the size of
@@ -106,14 +102,17 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
 
     private void requireMounted() throws TransferException {
         copier.requireMounted();
-        try (Stream<Path> entries = Files.list(FileNames.path(request.source()))) {
-            if (entries.allMatch(entry -> ShareNames.isMadeByTheSystem(entry.getFileName().toString()))) {
-                throw new TransferException.Unreachable(request.source() + " is empty; mount the share");
+        try {
+            if (copier.listFirstNames().stream().allMatch(ShareNames::isMadeByTheSystem)) {
+                throw new TransferException.Unreachable(request.source() + " is empty; "
+                        + (SmbAddress.isAddress(request.source()) ? "check the share on its server" : "mount the share"));
             }
         } catch (IOException e) {
-            throw new TransferException.Unreachable(
-                    "the appliance cannot read " + request.source() + " (" + Posix.reason(e)
-                            + "); mount the share, and give the user of the service read access");
+            copier.requireMounted();
+            throw new TransferException.Unreachable("the appliance cannot read " + request.source() + " ("
+                    + Posix.reason(e) + "); " + (SmbAddress.isAddress(request.source())
+                            ? "give the account read access"
+                            : "mount the share, and give the user of the service read access"));
         }
     }
 
@@ -143,13 +142,18 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
         return rules;
     }
 
+    private boolean isMountPoint(String folder) {
+        String root = request.source().endsWith("/") ? request.source() : request.source() + "/";
+        return offloadSettings().mounts().contains(root + folder.substring(0, folder.length() - 1));
+    }
+
     /** Checks the mounts wherever an unmounted file system could pass for missing files. */
     private Optional<Entry> nextEntry(FolderWalk walk) throws TransferException {
         throttle.throwIfStopped();
         Optional<Entry> entry = walk.next();
         if (!(entry.orElse(null) instanceof Entry.Found found)
                 || (found.status().type() == FileStatus.FOLDER
-                        && offloadSettings().mounts().contains(FileNames.text(found.path())))) {
+                        && isMountPoint(found.name()))) {
             requireMounted();
         }
         return entry;
@@ -165,6 +169,11 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
             throws TransferException, ObjectStoreException {
         return copier.withPackUploadsAhead(copier.inBatches(new SelectedItems(after, excludes, /* copying= */ true)),
                 after, plan);
+    }
+
+    @Override
+    public void close() {
+        copier.close();
     }
 
     /** A parent folder is listed after files that the walk found later, so a resumed plan would count those twice. */
@@ -236,7 +245,7 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
                     selection.remember(name, file);
                 }
                 addParents(name);
-                ready.add(copier.itemOf(new Entry.Found(name, found.path(), file, false), move));
+                ready.add(copier.itemOf(new Entry.Found(name, file, false), move));
             } else if (!copying) {
                 ready.add(new Staying(name, effect.filter(Effect::expires).isPresent() ? Count.EXPIRING : Count.NOT_DUE,
                         file.size()));
@@ -257,23 +266,19 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
         }
 
         private void addParents(String name) throws TransferException {
-            Path path = FileNames.path(request.source());
-            int start = 0;
             for (String parent : parentsOf(name)) {
-                path = FileNames.resolve(path, parent.substring(start, parent.length() - 1));
-                start = parent.length();
                 if (!listed.startsWith(parent)) {
-                    ready.add(folderItem(parent, path));
+                    ready.add(folderItem(parent));
                     listed = parent;
                 }
             }
         }
 
-        private Item folderItem(String name, Path path) throws TransferException {
+        private Item folderItem(String name) throws TransferException {
             try {
-                FileStatus status = FileStatus.of(path);
+                FileStatus status = copier.stat(name);
                 return status.type() == FileStatus.FOLDER
-                        ? copier.itemOf(new Entry.Found(name, path, status, false), Optional.empty())
+                        ? copier.itemOf(new Entry.Found(name, status, false), Optional.empty())
                         : new Skipped(name, Finding.Kind.UNSTABLE, "it is no longer a folder");
             } catch (IOException e) {
                 requireMounted();

@@ -1,5 +1,13 @@
 package io.spillway.transfer.survey;
 
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.transfer.Excludes;
+import io.spillway.transfer.ShareNames;
+import io.spillway.transfer.Transfer;
+import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.Posix;
+import io.spillway.transfer.survey.FolderReader.Entry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
@@ -15,19 +23,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
-
-import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.transfer.Excludes;
-import io.spillway.transfer.ShareNames;
-import io.spillway.transfer.Transfer;
-import io.spillway.transfer.folder.FileNames;
-import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.folder.Posix;
-import io.spillway.transfer.survey.FolderReader.Entry;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,7 +79,7 @@ final class ParallelWalk<S> {
     }
 
     /** An open folder, with the number of its unfinished tasks and subfolders. */
-    private record OpenFolder<S>(@Nullable OpenFolder<S> parent, String prefix, int descriptor, S state,
+    private record OpenFolder<S>(@Nullable OpenFolder<S> parent, String prefix, ShareFolder opened, S state,
             AtomicInteger pending) {}
 
     ParallelWalk(Share share, Visitor<S> visitor) {
@@ -105,8 +105,11 @@ final class ParallelWalk<S> {
      */
     S run(LongConsumer progress) throws IOException, InterruptedException {
         try {
-            int descriptor = readers.get().open(FolderReader.NO_PARENT, FileNames.bytes(share.root()));
-            var root = new OpenFolder<S>(null, "", descriptor, visitor.enterFolder(""), new AtomicInteger());
+            ShareFolder opened = share.server().isPresent()
+                    ? new ShareFolder.Remote(share.server().get(), "")
+                    : new ShareFolder.Local(readers::get,
+                            readers.get().open(FolderReader.NO_PARENT, FileNames.bytes(share.root())));
+            var root = new OpenFolder<S>(null, "", opened, visitor.enterFolder(""), new AtomicInteger());
             submit(root, ".", () -> list(root));
             while (true) {
                 try {
@@ -117,7 +120,7 @@ final class ParallelWalk<S> {
                 }
             }
         } catch (ExecutionException e) {
-            throw new IllegalStateException("the walk of " + share.root() + " failed", e);
+            throw new IllegalStateException("the walk of " + share.name() + " failed", e);
         } finally {
             result.cancel(false);
             pool.shutdown();
@@ -154,7 +157,7 @@ final class ParallelWalk<S> {
 
     private void release(OpenFolder<S> folder) throws IOException {
         if (folder.pending.decrementAndGet() == 0) {
-            readers.get().close(folder.descriptor);
+            folder.opened.close();
             if (folder.parent == null) {
                 result.complete(null);
             } else {
@@ -165,7 +168,7 @@ final class ParallelWalk<S> {
     }
 
     private void enter(OpenFolder<S> parent, byte[] segment, String prefix) throws IOException {
-        var folder = new OpenFolder<>(parent, prefix, readers.get().open(parent.descriptor, segment),
+        var folder = new OpenFolder<>(parent, prefix, parent.opened.enter(segment, prefix),
                 visitor.enterFolder(prefix), new AtomicInteger(1));
         parent.pending.incrementAndGet();
         runAndRelease(folder, prefix, () -> list(folder));
@@ -173,18 +176,18 @@ final class ParallelWalk<S> {
 
     /** Examines the first names itself, and shares the rest of a large folder with the other threads. */
     private void list(OpenFolder<S> folder) throws IOException {
-        examine(folder, readers.get().readNames(folder.descriptor));
-        while (!result.isDone()) {
-            List<byte[]> names = readers.get().readNames(folder.descriptor);
-            if (names.isEmpty()) {
-                return;
+        var first = new AtomicBoolean(true);
+        folder.opened.list(names -> {
+            if (first.getAndSet(false)) {
+                examine(folder, names);
+            } else {
+                submit(folder, folder.prefix, () -> examine(folder, names));
             }
-            submit(folder, folder.prefix, () -> examine(folder, names));
-        }
+            return !result.isDone();
+        });
     }
 
     private void examine(OpenFolder<S> folder, List<byte[]> names) {
-        FolderReader reader = readers.get();
         List<Entry> files = new ArrayList<>(names.size());
         for (byte[] bytes : names) {
             String segment = decode(bytes);
@@ -197,7 +200,7 @@ final class ParallelWalk<S> {
                 continue;
             }
             try {
-                Entry entry = reader.examine(folder.descriptor, bytes, name);
+                Entry entry = folder.opened.examine(bytes, name);
                 Optional<Omission> omission = findOmission(entry, segment);
                 if (omission.isPresent()) {
                     visitor.omit(folder.state, omission.get(), name);

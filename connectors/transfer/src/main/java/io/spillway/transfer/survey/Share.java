@@ -1,5 +1,7 @@
 package io.spillway.transfer.survey;
 
+import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.smb.SmbTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,25 +10,37 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-import io.spillway.transfer.folder.FileNames;
-
 /**
  * A tree to survey, with the facts of its mount.
  *
- * @param root an absolute path without symbolic links
+ * @param root an absolute path without symbolic links; unused on a server
  * @param ownFolders the appliance's folders, which are left out
  * @param fileSystem the type, as {@code mount} prints it; empty if it is unknown
+ * @param server present if the share is reached over SMB, without a mount
  */
 public record Share(Path root, List<String> excludes, Set<Path> ownFolders, String fileSystem,
-        List<String> mountOptions) {
+        List<String> mountOptions, Optional<SmbTree> server) {
 
     private static final Pattern REMOTE = Pattern.compile("nfs.*|cifs|smb.*|ceph|lustre|gpfs|beegfs|9p|fuse\\..*");
+
+    Share(Path root, List<String> excludes, Set<Path> ownFolders, String fileSystem, List<String> mountOptions) {
+        this(root, excludes, ownFolders, fileSystem, mountOptions, Optional.empty());
+    }
+
+    public static Share of(SmbTree server, List<String> excludes) {
+        return new Share(Path.of("/"), excludes, Set.of(), "smb", List.of(), Optional.of(server));
+    }
 
     public static Share of(Path folder, List<String> excludes, Set<Path> ownFolders) throws IOException {
         Path root = folder.toRealPath();
         List<String> mount = findMount(FileNames.text(root),
                 FileNames.escape(Files.readAllBytes(Path.of("/proc/self/mounts"))));
         return new Share(root, excludes, ownFolders, mount.get(2), List.of(mount.get(3).split(",", -1)));
+    }
+
+    /** Returns the share in the notation of the command line. */
+    public String name() {
+        return server.map(tree -> tree.address().toString()).orElseGet(() -> FileNames.text(root));
     }
 
     /** Returns the fields of the innermost mount that holds the folder. A later mount hides an earlier one. */

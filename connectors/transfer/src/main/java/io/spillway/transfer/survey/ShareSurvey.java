@@ -1,5 +1,14 @@
 package io.spillway.transfer.survey;
 
+import io.spillway.policy.fact.Facts;
+import io.spillway.policy.fact.Facts.ElapsedFact;
+import io.spillway.policy.fact.FolderTotals;
+import io.spillway.transfer.TransferException;
+import io.spillway.transfer.TransferException.Refused;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.offload.DueFiles;
+import io.spillway.transfer.survey.FolderReader.Entry;
+import io.spillway.transfer.survey.ParallelWalk.Omission;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,16 +23,6 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
-
-import io.spillway.policy.fact.Facts;
-import io.spillway.policy.fact.Facts.ElapsedFact;
-import io.spillway.policy.fact.FolderTotals;
-import io.spillway.transfer.TransferException.Refused;
-import io.spillway.transfer.folder.FileNames;
-import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.offload.DueFiles;
-import io.spillway.transfer.survey.FolderReader.Entry;
-import io.spillway.transfer.survey.ParallelWalk.Omission;
 
 /**
  * Counts the regular files of a share in bounded memory, and those that are due in each scenario. The scenarios are the
@@ -110,14 +109,19 @@ public final class ShareSurvey {
     }
 
     /** Walks the share, twice if the policy has rules on folders. The consumer may stop it by throwing. */
-    public void run(LongConsumer progress) throws IOException, InterruptedException, Refused {
+    public void run(LongConsumer progress) throws IOException, InterruptedException, TransferException {
         if (policy.isPresent() && policy.get().needsFolders()) {
             addUpFolders(policy.get(), progress);
         }
         var walk = new ParallelWalk<>(share, new Counter());
         total.add(walk.run(progress).sum, 1);
+        if (share.server().isPresent()) {
+            share.server().get().requireReachable();
+            notes.add("Owners are not listed for an smb:// address.");
+        }
         if (total.files() == 0 && errors.isEmpty()) {
-            throw new Refused(FileNames.text(share.root()) + " has no files to survey; is the share mounted?");
+            throw new Refused(share.name() + " has no files to survey; "
+                    + (share.server().isPresent() ? "check the address" : "is the share mounted?"));
         }
         noteOmission(Omission.SNAPSHOT_FOLDER, "Snapshot folders and recycle bins");
         noteOmission(Omission.EXCLUDED, "Excluded files and folders");
@@ -275,6 +279,9 @@ public final class ShareSurvey {
 
     /** Only the listed owners are looked up, because each may take a request to a directory service. */
     public List<FileSum> byOwner() {
+        if (share.server().isPresent()) {
+            return List.of();
+        }
         return total.splitInto(byOwner.entrySet().stream()
                 .sorted(Comparator.comparingLong(owner -> -owner.getValue().bytes())).limit(FileSum.LISTED)
                 .map(owner -> new FileSum(UserNames.find(owner.getKey()).orElse("uid " + owner.getValue().name()))

@@ -25,6 +25,7 @@ public enum RowLayout {
     OFFLOADED_SHARE("offload/ID", Notation.LINES, "job every text*"),
     TRANSFER_FINDINGS("transfer-findings/ID/PHASE/POSITION", Notation.ENCODED_WORDS, "kind name detail"),
     TRANSFER_CREDENTIALS("transfer-credentials/ID", Notation.ENCODED_WORDS, "name value"),
+    SHARE_CREDENTIALS("share-credentials/ID", Notation.ENCODED_WORDS, "saved domain username password"),
     SURVEY("survey/ID", Notation.JSON),
     FREE_JOB("free-job/ID", Notation.ENCODED_WORDS),
     FREED_SPACE("freed/BUCKET/SHARE", Notation.ENCODED_WORDS, "folder files bytes jobs"),

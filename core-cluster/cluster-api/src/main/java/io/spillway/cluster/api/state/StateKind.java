@@ -1,13 +1,5 @@
 package io.spillway.cluster.api.state;
 
-import java.util.List;
-import java.util.Optional;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
-
-import io.spillway.cluster.api.name.NamespaceName;
-
 import static io.spillway.cluster.api.state.StateLocation.Owner.ALL;
 import static io.spillway.cluster.api.state.StateLocation.Owner.APPLIANCE;
 import static io.spillway.cluster.api.state.StateLocation.Owner.JOB;
@@ -17,6 +9,13 @@ import static io.spillway.cluster.api.state.StateLocation.Owner.NAMESPACE;
 import static io.spillway.cluster.api.state.StateLocation.Owner.TRANSFER;
 import static io.spillway.cluster.api.state.StateLocation.Writer.ANY_NODE;
 import static io.spillway.cluster.api.state.StateLocation.Writer.LEADER;
+
+import io.spillway.cluster.api.name.NamespaceName;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The catalogue of all persistent state. Namespace backups, restore, sealing, key rotation, write fencing, site
@@ -115,6 +114,8 @@ public enum StateKind {
             settings(TRANSFER, LEADER, "transfer-findings/"), Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
     TRANSFER_CREDENTIALS("credentials of running imports",
             settings(TRANSFER, LEADER, "transfer-credentials/"), Secrecy.SEALED, Restore.RESTORED, Site.LOCAL),
+    SHARE_CREDENTIALS("credentials of SMB shares",
+            settings(NAME, LEADER, "share-credentials/"), Secrecy.SEALED, Restore.RESTORED, Site.LOCAL),
     SURVEYS("surveys of shares",
             settings(APPLIANCE, LEADER, "survey/"), Secrecy.PLAIN, Restore.RESET, Site.LOCAL),
     FREE_JOBS("jobs that remove offloaded files from shares",

@@ -1,0 +1,210 @@
+package io.spillway.system.transfer;
+
+import static io.spillway.system.transfer.Operator.objects;
+import static io.spillway.system.transfer.Operator.oldFile;
+import static io.spillway.system.transfer.Operator.sh;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spillway.system.appliance.ApplianceCredentials;
+import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.appliance.EmbeddedAppliance;
+import io.spillway.system.appliance.RunningAppliance;
+import io.spillway.system.command.CommandProcess;
+import io.spillway.system.transfer.Samba.Kind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.S3Object;
+
+/** Shares on a real Samba server. The judges are the server's own disk and smbclient. */
+class SmbShareIT {
+    private static final String OLD = "{ name: old, when: object.idle > days(730), then: { tier: cold } }";
+    private static final String LARGE = "film é 日本.mov";
+    private static final Map<Kind, Samba> SERVERS = new EnumMap<>(Kind.class);
+
+    @TempDir
+    private static Path home;
+    private static RunningAppliance appliance;
+    private static Operator operator;
+    private static S3Client s3;
+
+    private Samba samba;
+    /** The name of this test's bucket, and of its folder on the server. */
+    private String name;
+    private Path folder;
+
+    @BeforeAll
+    static void start() throws Exception {
+        for (Kind kind : Kind.values()) {
+            SERVERS.put(kind, new Samba(kind));
+        }
+        Launch launch = Launch.on(home.resolve("data")).with("metachunk.size=320KiB");
+        appliance = EmbeddedAppliance.start(launch);
+        operator = new Operator(launch.data());
+        s3 = Operator.s3(appliance.s3(), ApplianceCredentials.of(launch.data()));
+        operator.ask("target", "add", "cold", "--type", "directory", "--path", home.resolve("cold"), "--encryption",
+                "off");
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        try (var _ = s3; var _ = appliance) {
+            for (Samba server : SERVERS.values()) {
+                server.close();
+            }
+        }
+    }
+
+    private void useShare(Kind kind, String purpose) throws IOException {
+        samba = SERVERS.get(kind);
+        name = purpose + "-" + kind.name().toLowerCase(Locale.ROOT);
+        folder = Files.createDirectory(samba.files().resolve(name));
+        operator.apply(name, OLD);
+    }
+
+    /** Fills the share as its users would. Only the file {@code warm} is not cold. */
+    private void createMessyShare(Kind kind, String purpose) throws Exception {
+        useShare(kind, purpose);
+        for (String file : List.of("home/diary", "team/contract", "team/photo", "team/first", "#recycle/old")) {
+            oldFile(folder, file, 3000);
+        }
+        oldFile(folder, LARGE, (12 << 20) + 1);
+        sh(folder, """
+                echo new > warm; ln team/first team/second; ln -s warm near; ln -s "$PWD/team/photo" absolute
+                ln -s team shortcut; chown -hR 61001:61001 .; chmod 700 home; chmod 775 . team; chmod 640 team/contract
+                """);
+        AttributeTree.python(folder, "os.setxattr('team/photo', 'user.camera', b'Leica')");
+        if (kind == Kind.WINDOWS) {
+            assertThat(samba.client("alice", "cd " + name + "/team; put group photo:AFP_Resource")).contains("putting");
+            Samba.setAcl(folder.resolve("team/contract"),
+                    "O:S-1-22-1-61001G:S-1-22-2-61001D:PAI(D;;0x1;;;S-1-22-1-61002)(A;ID;0x1200a9;;;S-1-22-2-61001)");
+        }
+        assertThat(samba.client("spillway", "cd " + name + "/team; setmode contract +r; setmode photo +hs;"
+                + " utimes photo 2011:02:03-04:05:06 -1 -1 -1")).doesNotContain("NT_STATUS");
+        sh(folder, "touch -d '2015-03-04 05:06:07.1234567' team/*; touch -a -d 2016-01-01 team/photo");
+    }
+
+    private Object[] command(String verb, Object... options) {
+        return Stream.concat(Stream.of("bucket", verb, samba.address(name), name), Stream.of(options)).toArray();
+    }
+
+    private void offload() {
+        succeed("offload", "--wait", "--credentials", samba.credentials("spillway"));
+    }
+
+    private void succeed(String verb, Object... options) {
+        CommandProcess run = operator.run(command(verb, options));
+        assertThat(run.code()).as(run.out() + run.err()).isZero();
+    }
+
+    private List<String> keys() {
+        return s3.listObjectsV2(request -> request.bucket(name)).contents().stream().map(S3Object::key).toList();
+    }
+
+    /** The protocol has times to 100 ns. */
+    private String listFilesOnServer() throws Exception {
+        return sh(folder, "find . -type f -printf '%p %s %U:%G %m %A@ %T@\\n' | sort")
+                .replaceAll("(\\.\\d{7})\\d{3}", "$1");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aShareIsSurveyedAndOffloadedWithoutATrace(Kind kind, @TempDir Path copy) throws Exception {
+        createMessyShare(kind, "messy");
+        String before = listFilesOnServer();
+
+        CommandProcess survey = CommandProcess.within("policy", "survey", samba.address(name), "--credentials",
+                samba.credentials("spillway"), "--json");
+        assertThat(survey.code()).as(survey.err()).isZero();
+        assertThat(new ObjectMapper().readTree(survey.out()).get("files").asInt()).isEqualTo(7);
+        assertThat(survey.out()).contains("Symbolic links and special files were left out: 3.", "hard links");
+        offload();
+        JsonNode again = operator.ask(command("offload", "--wait", "--checksum"));
+
+        assertThat(objects(again, "/progress/copied")).isZero();
+        assertThat(keys()).containsExactly(LARGE, "home/", "home/diary", "team/", "team/contract", "team/first",
+                "team/photo", "team/second");
+        assertThat(listFilesOnServer()).isEqualTo(before);
+        operator.ask("bucket", "export", name, copy, "--wait", "--accept", "acl");
+        for (String file : List.of(LARGE, "home/diary", "team/contract", "team/photo")) {
+            assertThat(Files.mismatch(copy.resolve(file), folder.resolve(file))).as(file).isEqualTo(-1);
+        }
+        assertThat(sh(copy, "stat -c '%a %h' team/first")).isEqualTo("600 2\n");
+        String attributes = "print([(key, os.getxattr('team/photo', key)) for key in sorted(os.listxattr('team/photo'))"
+                + " if 'Stream' in key or 'camera' in key])";
+        assertThat(AttributeTree.python(copy, attributes)).isEqualTo(AttributeTree.python(folder, attributes))
+                .contains(kind == Kind.WINDOWS ? "AFP_Resource" : "Leica");
+    }
+
+    @Test
+    void aFileThatIsOpenForWritingIsReportedAndNotCopied() throws Exception {
+        useShare(Kind.WINDOWS, "open");
+        oldFile(folder, "closed", 100);
+        Files.setAttribute(oldFile(folder, "edited", 100), "unix:uid", Samba.ALICE);
+        try (var _ = samba.holdOpen("alice", name + "/edited")) {
+            assertThat(operator.findings(
+                    operator.exits(4, command("offload", "--wait", "--credentials", samba.credentials("spillway")))))
+                    .contains("unstable edited");
+        }
+        assertThat(keys()).containsExactly("closed");
+    }
+
+    @Test
+    void anOffloadContinuesAfterTheServerRestarts() throws Exception {
+        useShare(Kind.UNIX, "restart");
+        oldFile(folder, "large", 4 << 20);
+        String id = Operator.id(
+                operator.ask(command("offload", "--rate", "100KB", "--credentials", samba.credentials("spillway"))));
+        // The file's access time shows that the job is in the middle of it.
+        sh(folder, "timeout 120 sh -c 'until find large -atime -1 | grep -q .; do sleep 0.05; done'");
+        samba.stop();
+        sh(folder, "touch -a -d 2015-01-01 large");
+        operator.ask("transfers", "rate", id, "0");
+        operator.await(id, job -> job.toString().contains("check the"));
+        samba.start();
+
+        assertThat(operator.findings(operator.await(id, job -> job.get("state").asText().equals("done")))).isEmpty();
+        assertThat(s3.getObjectAsBytes(request -> request.bucket(name).key("large")).asByteArray())
+                .isEqualTo(Operator.bytes("large", 4 << 20));
+    }
+
+    @Test
+    void mistakesAreExplainedAndNoPasswordIsShownOrStoredInTheClear(@TempDir Path other) throws Exception {
+        useShare(Kind.UNIX, "mistakes");
+        oldFile(folder, "file", 100);
+        Path wrong = Files.writeString(other.resolve("wrong"), "username=spillway\npassword=sesame\n");
+        Path right = samba.credentials("spillway");
+
+        assertThat(operator.refusal(command("offload"))).contains("has no credentials", "--credentials");
+        assertThat(operator.refusal(command("offload", "--credentials", wrong))).contains("refuses the login")
+                .doesNotContain("sesame");
+        assertThat(operator.refusal("bucket", "offload", samba.address(name).replace("//", "//bob:sesame@"), name))
+                .contains("belong in the file").doesNotContain("sesame");
+        assertThat(operator.refusal("bucket", "offload", samba.address(name).replace("files", "typo"), name,
+                "--credentials", right)).contains("no share of this name");
+        assertThat(operator.refusal("bucket", "offload", samba.address("typo"), name, "--credentials", right))
+                .contains("No such file");
+        assertThat(operator.refusal("bucket", "offload", folder, name, "--credentials", right))
+                .contains("leave it out for a folder");
+        assertThat(operator.refusal("bucket", "import", samba.address(name), name)).contains("take an smb:// address");
+
+        offload();
+        assertThat(operator.refusal("bucket", "offload", samba.address(""), name + "/all", "--plan"))
+                .contains("has no credentials");
+        assertThat(sh(operator.data(), "grep -rla sesame . || true")).isEmpty();
+    }
+}
