@@ -44,13 +44,13 @@ import picocli.CommandLine.Parameters;
         "Removes offloaded files from their share, after a grace period in a quarantine.",
         "A file goes only if it equals its copy in the target byte for byte, all its attributes are stored, a backup"
                 + " names it, no rule is about to expire it, and a recovery test of its bucket has passed.",
-        "Allow the folder first with \"spillway node folder add --free DIR\". Cancelling the job undoes the move."},
+        "Allow a mounted folder first with \"spillway node folder add --free DIR\". Cancelling the job undoes the move."},
         footer = {"%nExamples:", "  spillway bucket free-source /mnt/share archive --plan",
                 "  spillway bucket free-source /mnt/share archive --wait"})
 final class FreeSourceCommand extends ConsoleCommand implements Callable<Integer> {
     private static final Duration MAX_AWAITED_GRACE = Duration.ofMinutes(1);
 
-    @Parameters(index = "0", paramLabel = "DIR", description = "The folder that was offloaded.")
+    @Parameters(index = "0", paramLabel = "DIR", description = "The folder or smb:// address that was offloaded.")
     private String folder = "";
 
     @Parameters(index = "1", paramLabel = "BUCKET[/PREFIX]", description = "Where it was offloaded to.")
@@ -89,6 +89,9 @@ final class FreeSourceCommand extends ConsoleCommand implements Callable<Integer
     @Option(names = "--timeout", paramLabel = "DURATION", converter = Waiting.DurationConverter.class,
             description = "The timeout for waiting, such as 30m (default: no limit).")
     private Optional<Duration> timeout = Optional.empty();
+
+    @Mixin
+    private final SmbOptions smb = new SmbOptions();
 
     @Mixin
     private final AcceptedLosses accepted = new AcceptedLosses();
@@ -149,7 +152,7 @@ final class FreeSourceCommand extends ConsoleCommand implements Callable<Integer
             request.put("exclude", excludes);
         }
         rehearsal.ifPresent(receipt -> request.put("rehearsal", receipt));
-        if (appliance.localData().isPresent() && !folder.isEmpty()) {
+        if (!smb.nameShare(request, "folder", folder) && appliance.localData().isPresent() && !folder.isEmpty()) {
             try {
                 TransferOptions.nameLocalFolder(appliance, request, "folder", Path.of(folder));
             } catch (IOException | InvalidPathException _) {

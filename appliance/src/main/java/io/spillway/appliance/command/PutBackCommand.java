@@ -23,7 +23,7 @@ final class PutBackCommand extends ConsoleCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "BUCKET[/PREFIX]", description = "Where the share was offloaded to.")
     private String source = "";
 
-    @Parameters(index = "1", paramLabel = "DIR", description = "The root of the share, as it was offloaded.")
+    @Parameters(index = "1", paramLabel = "DIR", description = "The root of the share, or its smb:// address, as it was offloaded.")
     private String share = "";
 
     @Parameters(index = "2", arity = "0..1", paramLabel = "PATH",
@@ -39,6 +39,9 @@ final class PutBackCommand extends ConsoleCommand implements Callable<Integer> {
     private boolean all;
 
     @Mixin
+    private final SmbOptions smb = new SmbOptions();
+
+    @Mixin
     private final TransferOptions transfer = new TransferOptions();
 
     @Override
@@ -51,7 +54,7 @@ final class PutBackCommand extends ConsoleCommand implements Callable<Integer> {
         if (all) {
             request.put("all", true);
         }
-        if (transfer.isLocal()) {
+        if (!smb.nameShare(request, "folder", share) && transfer.isLocal()) {
             try {
                 transfer.nameLocalFolder(request, "folder", Path.of(share));
             } catch (IOException | InvalidPathException _) {

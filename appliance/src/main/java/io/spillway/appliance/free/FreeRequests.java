@@ -16,8 +16,10 @@ import io.spillway.transfer.TransferException.Refused;
 import io.spillway.transfer.free.FreeJob;
 import io.spillway.transfer.free.FreeJobs;
 import io.spillway.transfer.free.FreeRequest;
+import io.spillway.transfer.smb.SmbShares;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,12 +37,17 @@ public record FreeRequests(FreeJobs jobs, TransferRequests transfers, Rehearsals
      * quarantine for {@code grace}, such as 7d. A file that was read since its copy, and within {@code idle}, stays on
      * the share. {@code rehearsal} is the receipt of a rehearsed restore, which replaces the job's
      * recovery test. With {@code listOnly}, the safe files are listed instead of moved. The {@code grant} of a local
-     * command line allows reading only.
+     * command line allows reading only. An {@code smb://} address takes {@code credentials} as for an offload.
      */
     @Serdeable
     public record WantedFreeJob(@Nullable String folder, @Nullable String bucket, @Nullable String prefix,
             @Nullable List<String> exclude, @Nullable String grace, @Nullable String idle, @Nullable String rehearsal,
-            @Nullable Boolean listOnly, @Nullable String grant) {}
+            @Nullable Boolean listOnly, @Nullable String grant, @Nullable Map<String, String> credentials) {
+        @Override
+        public String toString() {
+            return "a free-source job for " + bucket;
+        }
+    }
 
     public FreeJob plan(NamespaceName namespace, WantedFreeJob wanted)
             throws Refused, JobRefusedException, ObjectStoreException {
@@ -51,7 +58,9 @@ public record FreeRequests(FreeJobs jobs, TransferRequests transfers, Rehearsals
                         "there is no bucket " + bucket.localName() + "; name the one that the share was offloaded to"))
                 .account();
         String path = TransferRequests.requireField("folder", wanted.folder());
-        var request = new FreeRequest(jobs.access().admit(path, transfers.verifyFolderGrant(wanted.grant(), path)),
+        var request = new FreeRequest(SmbShares.isNamed(path, wanted.credentials())
+ ? jobs.access().smb().admit(namespace, path, wanted.credentials())
+ : jobs.access().admit(path, transfers.verifyFolderGrant(wanted.grant(), path)),
                 account, bucket,
                 TransferRequests.validatePrefix(wanted.prefix()), TransferRequests.validateExcludes(wanted.exclude()),
                 parseDuration("grace", Objects.requireNonNullElse(wanted.grace(), DEFAULT_GRACE)),

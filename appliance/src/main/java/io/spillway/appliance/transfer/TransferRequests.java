@@ -116,12 +116,17 @@ public final class TransferRequests {
     /**
      * Puts the files of {@code bucket} under {@code prefix} back into the share whose root is {@code folder}.
      * {@code path} selects a file or folder relative to that root. A folder that is not the recorded
-     * share needs {@code elsewhere}. With {@code all}, missing files that were offloaded but not freed return too. The other fields are as for an import.
+     * share needs {@code elsewhere}. With {@code all}, missing files that were offloaded but not freed return too. The other fields are as for an offload.
      */
     @Serdeable
     public record WantedPutBack(@Nullable String bucket, @Nullable String prefix, @Nullable String folder,
             @Nullable String path, @Nullable Long rate, @Nullable List<String> exclude, @Nullable String grant,
-            @Nullable Boolean elsewhere, @Nullable Boolean all) {}
+            @Nullable Boolean elsewhere, @Nullable Boolean all, @Nullable Map<String, String> credentials) {
+        @Override
+        public String toString() {
+            return "a put-back from " + bucket;
+        }
+    }
 
     public TransferRequests(TransferJobs jobs, FreeJobs freeJobs, Transfers transfers, RegistryDirectory directory,
             Path masterKey) {
@@ -252,7 +257,9 @@ public final class TransferRequests {
                 .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(bucket)).account();
         String folder = requireField("folder", wanted.folder());
         var route = new Route.ToFolder(
-                transfers.putBackDestinations().admit(folder, verifyFolderGrant(wanted.grant(), folder)));
+                SmbShares.isNamed(folder, wanted.credentials())
+ ? transfers.smb().admit(namespace, folder, wanted.credentials())
+ : transfers.putBackDestinations().admit(folder, verifyFolderGrant(wanted.grant(), folder)));
         String path = normalizePath(Objects.requireNonNullElse(wanted.path(), ""));
         boolean hasLedger = directory.levels().current().isAtLeast(FormatLevel.V27);
         Set<Option> options = EnumSet.of(Option.ELSEWHERE, Option.ALL_FILES);

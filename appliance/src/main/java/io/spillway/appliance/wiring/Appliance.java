@@ -58,6 +58,7 @@ import io.spillway.tiering.policy.PolicyScheduler;
 import io.spillway.tiering.status.ServiceAlarms;
 import io.spillway.tiering.targets.MountMonitor;
 import io.spillway.tiering.targets.admin.EvacuationJobs;
+import io.spillway.transfer.free.FreeJob;
 import io.spillway.transfer.free.FreeJobs;
 import io.spillway.transfer.free.QuarantineWatch;
 import io.spillway.transfer.job.OffloadedShares;
@@ -71,6 +72,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
@@ -270,11 +272,15 @@ public final class Appliance implements AutoCloseable {
     private static void expireShareCredentials(ApplicationContext context) {
         TransferJobs transfers = context.getBean(TransferRequests.class).jobs();
         SurveyJobs surveys = context.getBean(SurveyJobs.class);
+        FreeJobs freeJobs = context.getBean(FreeJobs.class);
         SmbShares smb = context.getBean(SmbShares.class);
         ClusterNode cluster = context.getBean(ClusterNode.class);
-        Supplier<Stream<SmbShares.Use>> uses = () -> Stream.concat(transfers.listFolders(),
+        Supplier<Stream<SmbShares.Use>> uses = () -> Stream.of(transfers.listFolders(),
+                freeJobs.list().stream().filter(job -> !job.state().isOver()).map(FreeJob::request)
+                        .map(request -> new SmbShares.Use(request.bucket().namespace(), request.folder().path())),
                 surveys.list().stream().filter(job -> !job.state().isOver())
-                        .map(job -> new SmbShares.Use(new NamespaceName(job.namespace()), job.folder())));
+                        .map(job -> new SmbShares.Use(new NamespaceName(job.namespace()), job.folder())))
+                .flatMap(Function.identity());
         context.getBean(ShutdownStack.class).add("share credentials",
                 PeriodicTask.of("share credentials", OffloadedShares.CHECK_INTERVAL, () -> {
                     if (cluster.directory().isLeader()) {

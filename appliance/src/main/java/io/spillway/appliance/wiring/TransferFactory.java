@@ -110,12 +110,12 @@ final class TransferFactory {
 
     @Singleton
     FreeJobs freeJobs(Tiering tiering, TieringEngine engine, Rehearsals rehearsals, TargetProviders providers,
-            TargetRecords targets, BeanProvider<RecoveryTestJobs> tests) {
+            TargetRecords targets, SmbShares smb, BeanProvider<RecoveryTestJobs> tests) {
         var recovery = new RecoveryProof(rehearsals, tests::get, cluster.directory().levels());
         Supplier<List<Path>> own = () -> providers.ownFolders(targets);
         var access = new FreeAccess(
                 allowedFolders(TransferConfiguration.IMPORT_FOLDERS, configuration.transfer().importFolders(), own),
-                allowedFolders(TransferConfiguration.FREE_FOLDERS, List.of(), own));
+                allowedFolders(TransferConfiguration.FREE_FOLDERS, List.of(), own), smb);
         StateStore state = cluster.directory().stateStore();
         return shutdown.add("free-source jobs", new FreeJobs(cluster.store(), cluster.batchReads(), cluster.ledger(),
                 cluster.directory().levels(),

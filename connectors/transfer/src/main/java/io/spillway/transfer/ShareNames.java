@@ -9,6 +9,8 @@ public final class ShareNames {
     public static final String QUARANTINE = ".spillway-quarantine";
     /** The start of the name of the folder in which a running export indexes its hard links. */
     public static final String LINK_INDEX_PREFIX = ".spillway-links-";
+    /** The start of the name of a file on an SMB server that is still being written. */
+    public static final String DRAFT_PREFIX = "spillway-draft-";
     /** The file that tells the users of a folder which files were freed. */
     public static final String NOTE = "ARCHIVED-BY-SPILLWAY.txt";
     /** These are the names of NetApp, Isilon, Snapper, CephFS, ZFS, Synology and QNAP. */
@@ -35,6 +37,6 @@ public final class ShareNames {
     }
 
     public static boolean isWrittenBySpillway(String segment) {
-        return segment.equals(QUARANTINE) || segment.equals(NOTE) || segment.startsWith(LINK_INDEX_PREFIX);
+        return segment.equals(QUARANTINE) || segment.equals(NOTE) || segment.startsWith(LINK_INDEX_PREFIX) || segment.startsWith(DRAFT_PREFIX);
     }
 }

@@ -33,7 +33,9 @@ public final class Samba implements AutoCloseable {
     /** Each kind also demands another protection of the connection, so that the tests cover both. */
     public enum Kind {
         UNIX("server smb encrypt = off", ""),
-        WINDOWS("", "vfs objects = acl_xattr streams_xattr\nserver smb encrypt = required");
+        WINDOWS("", "vfs objects = acl_xattr streams_xattr\nserver smb encrypt = required"),
+        /** Its streams may be larger than extended attributes. It speaks SMB 3.0, which has another cipher. */
+        DEPOT("server max protocol = SMB3_00", "vfs objects = streams_depot\nstreams_depot:directory = HOME/state/streams");
 
         private final String globalLines;
         private final String shareLines;

@@ -10,12 +10,14 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.EmbeddedAppliance;
+import io.spillway.system.appliance.Poll;
 import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.transfer.Samba.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -34,6 +36,7 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 class SmbShareIT {
     private static final String OLD = "{ name: old, when: object.idle > days(730), then: { tier: cold } }";
     private static final String LARGE = "film é 日本.mov";
+    private static final String NOTE = "ARCHIVED-BY-SPILLWAY.txt";
     private static final Map<Kind, Samba> SERVERS = new EnumMap<>(Kind.class);
 
     @TempDir
@@ -122,7 +125,7 @@ class SmbShareIT {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"UNIX", "WINDOWS"})
     void aShareIsSurveyedAndOffloadedWithoutATrace(Kind kind, @TempDir Path copy) throws Exception {
         createMessyShare(kind, "messy");
         String before = listFilesOnServer();
@@ -148,6 +151,146 @@ class SmbShareIT {
                 + " if 'Stream' in key or 'camera' in key])";
         assertThat(AttributeTree.python(copy, attributes)).isEqualTo(AttributeTree.python(folder, attributes))
                 .contains(kind == Kind.WINDOWS ? "AFP_Resource" : "Leica");
+    }
+
+    private JsonNode free(String grace, Object... options) {
+        return operator.ask(command("free-source", Stream
+                .concat(Stream.of("--grace", grace, "--idle", "0s", "--wait", "--yes", "--accept", "access-times"),
+                        Stream.of(options))
+                .toArray()));
+    }
+
+    private Object[] putBack(Object... more) {
+        return Stream.concat(Stream.of("bucket", "put-back", name, samba.address(name), "--wait"), Stream.of(more))
+                .toArray();
+    }
+
+    private static List<String> outcomes(JsonNode job) {
+        List<String> all = new ArrayList<>();
+        job.get("outcomes").forEach(outcome -> outcome.path("examples")
+                .forEach(file -> all.add(outcome.get("outcome").asText() + " " + file.get("name").asText())));
+        return all;
+    }
+
+    private boolean mayRead(String user, String file) throws Exception {
+        String answer = samba.client(user, "get \"" + name + "/" + file + "\" /dev/null");
+        assertThat(answer).containsAnyOf("getting file", "NT_STATUS_ACCESS_DENIED");
+        return answer.contains("getting file");
+    }
+
+    /** Describes files as the server stores them and as a client sees them, apart from their access times. */
+    private String describe(String... files) throws Exception {
+        var text = new StringBuilder();
+        for (String file : files) {
+            text.append(AttributeTree.python(folder, """
+                    import hashlib
+                    file = os.open('%s', os.O_RDONLY | os.O_NOATIME)
+                    status = os.stat(file)
+                    print(status.st_uid, status.st_gid, status.st_mtime_ns // 100,
+                          hashlib.md5(os.read(file, 1 << 30)).hexdigest(),
+                          [(key, os.getxattr(file, key)) for key in sorted(os.listxattr(file))
+                           if key.startswith('user.') and key != 'user.DOSATTRIB'])""".formatted(file)));
+            // Samba repeats the entries of a POSIX ACL.
+            Stream.of(samba.client("spillway", "allinfo \"%1$s/%2$s\"; showacls; ls \"%1$s/%2$s\"".formatted(name, file))
+                    .replaceAll("(?m)^(access_time|.*blocks available|.*Num ACEs).*\n", "").split("\t---\n")).distinct()
+                    .forEach(text::append);
+        }
+        return text.toString();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UNIX", "WINDOWS"})
+    void freedFilesComeBackAsTheyWere(Kind kind) throws Exception {
+        createMessyShare(kind, "freed");
+        String[] cold = {LARGE, "home/diary", "team/contract", "team/photo"};
+        String before = describe(cold);
+        assertThat(before).contains("attributes: R", "attributes: HS", "2011", "Owner SID");
+        offload();
+
+        assertThat(outcomes(free("0s"))).contains("hard_link team/first", "hard_link team/second");
+
+        assertThat(cold).allSatisfy(file -> assertThat(folder.resolve(file)).doesNotExist());
+        assertThat(sh(folder, "find . -type l | sort; find .spillway-quarantine -mindepth 1"))
+                .isEqualTo("./absolute\n./near\n./shortcut\n");
+        assertThat(mayRead("alice", "home/" + NOTE)).isTrue();
+        assertThat(mayRead("bob", "home/" + NOTE)).isFalse();
+        assertThat(mayRead("bob", "team/" + NOTE)).isTrue();
+        assertThat(samba.client("bob", "put group " + name + "/team/" + NOTE)).contains("NT_STATUS_ACCESS_DENIED");
+        assertThat(folder.resolve("team/" + NOTE)).content().contains(samba.address(name), "contract");
+        sh(folder, "rm -r home");
+
+        assertThat(operator.findings(operator.ask(putBack()))).isEmpty();
+
+        assertThat(describe(cold)).isEqualTo(before);
+        assertThat(mayRead("alice", "home/diary")).isTrue();
+        assertThat(mayRead("bob", "home/diary")).isFalse();
+        assertThat(mayRead("bob", "team/contract")).isEqualTo(kind == Kind.UNIX);
+        assertThat(sh(folder, "find . -name 'ARCHIVED*' -o -name '*draft*'")).isEmpty();
+        assertThat(operator.ask("bucket", "ledger", "list", name).toString()).doesNotContain("contract");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UNIX", "WINDOWS"})
+    void theQuarantineIsPrivateAndFilesLeaveItUnchanged(Kind kind) throws Exception {
+        createMessyShare(kind, "private");
+        String[] small = {"home/diary", "team/contract", "team/photo"};
+        String before = describe(small);
+        offload();
+        JsonNode job;
+        try (var _ = samba.holdOpen("alice", "\"" + name + "/" + LARGE + "\"")) {
+            job = free("1d");
+        }
+        assertThat(outcomes(job)).contains("in_use " + LARGE);
+
+        String hidden = ".spillway-quarantine/" + job.get("id").asText();
+        assertThat(folder.resolve(hidden + "/home/diary")).exists();
+        assertThat(mayRead("bob", hidden + "/home/diary")).isFalse();
+        assertThat(samba.client("bob", "ls %1$s/.spillway-quarantine/*; put group %1$s/%2$s/home/planted"
+                .formatted(name, hidden)).lines()).hasSize(2).allMatch(line -> line.contains("ACCESS_DENIED"));
+
+        long inode = (long) Files.getAttribute(folder.resolve(hidden + "/team/photo"), "unix:ino");
+        operator.ask(putBack("team/photo"));
+        assertThat(Files.getAttribute(folder.resolve("team/photo"), "unix:ino")).isEqualTo(inode);
+        operator.ask("job", "cancel", job.get("id").asText());
+        Poll.awaitThat("the end of the job", Operator.SOON, () -> !Files.exists(folder.resolve(hidden)));
+        assertThat(describe(small)).isEqualTo(before);
+        assertThat(sh(folder, "find . -name 'ARCHIVED*'")).isEmpty();
+    }
+
+    @Test
+    void whatCouldNotComeBackIsNotFreed() throws Exception {
+        useShare(Kind.WINDOWS, "doubts");
+        oldFile(folder, "plain", 100);
+        sh(folder, "chown -R 61001:61001 .; chmod -R g+w .");
+        
+        assertThat(operator.run(command("offload", "--wait", "--credentials", samba.credentials("bob"))).code()).isZero();
+
+        CommandProcess refused = operator
+                .run(command("free-source", "--idle", "0s", "--yes", "--accept", "access-times"));
+        assertThat(refused.code()).isOne();
+        assertThat((refused.out() + refused.err()).replaceAll("\\s+", " ")).contains("could not restore owners");
+        assertThat(folder.toFile().list()).containsExactly("plain");
+
+        assertThat(samba.client("bob", "mkdir " + name + "/.spillway-quarantine")).isEmpty();
+        assertThat(operator.refusal(command("free-source", "--plan", "--credentials", samba.credentials("spillway"))))
+                .contains("must belong to the account of the service");
+    }
+
+    @Test
+    void aFileWhoseStreamsDoNotFitItsObjectIsReportedAndStays() throws Exception {
+        useShare(Kind.DEPOT, "fork");
+        oldFile(folder, "plain", 100);
+        oldFile(folder, "forked", 100);
+        Path fork = oldFile(home, "fork", 40_000);
+        assertThat(samba.client("spillway", "put " + fork + " " + name + "/forked:AFP_Resource")).contains("putting");
+        sh(folder, "touch -d 2015-01-01 forked");
+
+        assertThat(operator.findings(
+                operator.exits(4, command("offload", "--wait", "--credentials", samba.credentials("spillway")))))
+                .containsExactly("extended-attributes forked");
+        assertThat(outcomes(free("0s"))).contains("changed forked");
+        assertThat(folder.resolve("plain")).doesNotExist();
+        assertThat(samba.client("spillway", "allinfo " + name + "/forked")).contains("AFP_Resource:$DATA], 40000");
     }
 
     @Test

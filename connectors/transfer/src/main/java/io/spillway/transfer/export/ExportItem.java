@@ -409,7 +409,7 @@ final class ExportItem implements Item {
                 return;
             } else {
                 tally.report(export.putBack.isPresent() ? Kind.KEPT : Kind.DIFFERENT, name, difference.orElse("contents")
-                        + (isFreed() ? "; the freed file stays in the bucket: spillway bucket ledger list shows its version" : ""));
+                        + (isFreed() ? PutBack.FREED_FILE_STAYS : ""));
             }
         } catch (IOException e) {
             tally.report(Kind.MISSING, name, Posix.reason(e));

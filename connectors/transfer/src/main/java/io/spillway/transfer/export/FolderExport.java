@@ -5,9 +5,6 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.BucketAsOf;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.schedule.Hardware;
-import io.spillway.line.meter.Wait;
-import io.spillway.line.meter.Work;
 import io.spillway.line.pace.Throttle;
 import io.spillway.transfer.Excludes;
 import io.spillway.transfer.Finding.Kind;
@@ -26,6 +23,8 @@ import io.spillway.transfer.bucket.Bucket;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.folder.FileAttributes;
 import io.spillway.transfer.folder.FileMetadata;
+import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.folder.LocalTree;
 import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.folder.TopFolder;
 import io.spillway.transfer.free.LedgerMigration;
@@ -36,14 +35,13 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -63,9 +61,7 @@ public final class FolderExport implements Transfer {
     final Throttle throttle;
     final FormatLevel level;
     final Optional<PutBack> putBack;
-    /** The bytes that the batches of this job may hold. Ten batches, in a heap of 320 MiB, fill 1 Gbit/s at 60 ms. */
-    private final Semaphore memory = new Semaphore(
-            Math.clamp(Hardware.detect().heap() / 8, 2 * ItemBatch.MAX_BYTES, 64 * ItemBatch.MAX_BYTES), true);
+    private final FetchBudget memory = new FetchBudget();
 
     /**
      * @param selectedPath the only file or folder below the prefix to write; empty for all
@@ -73,7 +69,7 @@ public final class FolderExport implements Transfer {
      */
     public FolderExport(TransferRequest request, String selectedPath, Folder folder, AllowedFolders allowed, Bucket bucket,
             Throttle throttle, FormatLevel level, InstantSource clock, Optional<ShareLedger> ledger) {
-        putBack = ledger.map(share -> new PutBack(share, clock));
+        putBack = ledger.map(share -> new PutBack(share, new LocalTree(FileNames.path(folder.path()), Set.of()), clock));
         this.selectedPath = selectedPath;
         this.level = level;
         this.request = request;
@@ -213,7 +209,7 @@ public final class FolderExport implements Transfer {
                     throttle.throwIfStopped();
                     // An unmounted share must not be replaced by files in its mount point.
                     Path _ = allowed.open(folder);
-                    (freed.isPresent() ? itemsOf(freed.get().nextPage(), destination) : itemsOf(listing, destination))
+                    (freed.isPresent() ? freed.get().nextPage().toItems(object -> itemOf(object, destination)) : itemsOf(listing, destination))
                             .filter(item -> !excludes.matches(item.name())).forEach(page::add);
                 }
                 return Optional.ofNullable(page.poll());
@@ -227,11 +223,7 @@ public final class FolderExport implements Transfer {
                 .orElseGet(() -> new Skipped(nameOf(entry.getKey()), Kind.GONE, "")));
     }
 
-    /** A job resumes behind a name, so the items are in the order of their keys. */
-    private Stream<Item> itemsOf(FreedListing.Page page, Destination destination) {
-        return Stream.concat(page.versions().stream().map(object -> itemOf(object, destination)), page.skipped().stream())
-                .sorted(Comparator.comparing(item -> new ObjectKey(item.name())));
-    }
+    
 
     private String nameOf(ObjectKey key) {
         return key.value().substring(request.prefix().length());
@@ -340,25 +332,12 @@ public final class FolderExport implements Transfer {
         /** Returns, for each object that was written, whether its owner could be set. */
         private Map<ExportItem, Boolean> fetchAndWrite(Map<ExportItem, ExportedFile> wanted, ExportWriter writer)
                 throws ObjectStoreException {
-            int bytes = Math.toIntExact(wanted.keySet().stream().mapToLong(ExportItem::bytes).sum());
-            try (var _ = Work.waitFor(Wait.QUEUE)) {
-                memory.acquireUninterruptibly(bytes);
-            }
-            try {
-                throttle.throwIfStopped();
-                var contents = bucket.fetch(wanted.keySet().stream().map(object -> object.listed).toList()).iterator();
-                Map<ExportItem, Boolean> owned = new HashMap<>();
-                wanted.forEach((object, file) -> contents.next().ifPresent(content -> {
-                    try (content) {
-                        owned.put(object, writer.write(file, content, throttle));
-                    } catch (IOException | ObjectStoreException _) {
-                        // The object is retried individually, which reports the cause.
-                    }
-                }));
-                return owned;
-            } finally {
-                memory.release(bytes);
-            }
+            List<Map.Entry<ExportItem, ExportedFile>> files = List.copyOf(wanted.entrySet());
+            Map<ExportItem, Boolean> owned = new HashMap<>();
+            memory.fetch(bucket, wanted.keySet().stream().map(object -> object.listed).toList(), throttle,
+                    (index, content) -> owned.put(files.get(index).getKey(),
+                            writer.write(files.get(index).getValue(), content, throttle)));
+            return owned;
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.spillway.transfer.export;
 
+import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.LedgerEntry;
 import io.spillway.cluster.api.object.ObjectReader.VersionListing;
 import io.spillway.cluster.api.object.ObjectStat;
@@ -12,10 +13,13 @@ import io.spillway.transfer.bucket.VersionScan;
 import io.spillway.transfer.free.ShareLedger;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Lists what a put-back has to account for, from the ledger: all of a share, or one file or folder in it. */
 final class FreedListing {
@@ -26,7 +30,13 @@ final class FreedListing {
     private final Deque<VersionScan> scans = new ArrayDeque<>();
 
     /** @param versions those to write */
-    record Page(List<ObjectStat> versions, List<Transfer.Skipped> skipped) {}
+    record Page(List<ObjectStat> versions, List<Transfer.Skipped> skipped) {
+        /** A job resumes behind a name, so the items are in the order of their keys. */
+        Stream<Transfer.Item> toItems(Function<ObjectStat, Transfer.Item> item) {
+            return Stream.concat(versions.stream().map(item), skipped.stream())
+                    .sorted(Comparator.comparing(each -> new ObjectKey(each.name())));
+        }
+    }
 
     /**
      * @param after the last name that is done; empty for the beginning

@@ -10,13 +10,13 @@ import io.spillway.transfer.Transfer.Skipped;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.folder.FileTree;
 import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.free.LedgerMigration;
 import io.spillway.transfer.free.Quarantine;
 import io.spillway.transfer.free.ShareLedger;
+import io.spillway.transfer.smb.SmbTree;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -25,26 +25,26 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What a put-back does beyond an export: it uses the share's ledger and quarantine, and tells its own folders apart. */
 final class PutBack {
+    static final String FREED_FILE_STAYS = "; the freed file stays in the bucket: spillway bucket ledger list shows its version";
     private static final Logger LOG = LoggerFactory.getLogger(PutBack.class);
     /** A created folder that is forgotten, as after a restart, keeps the time at which it was filled. */
     private static final int MAX_REMEMBERED_FOLDERS = 100_000;
 
-    private final Path root;
+    private final FileTree tree;
     private final ShareLedger ledger;
     private final InstantSource clock;
-    private final Set<Path> createdFolders = ConcurrentHashMap.newKeySet();
+    private final Set<String> createdFolders = ConcurrentHashMap.newKeySet();
     /** The folders whose notes this job has looked at. */
     private final Set<String> examinedNotes = ConcurrentHashMap.newKeySet();
 
-    PutBack(ShareLedger ledger, InstantSource clock) {
+    PutBack(ShareLedger ledger, FileTree tree, InstantSource clock) {
         this.ledger = ledger;
-        this.root = FileNames.path(ledger.address());
+        this.tree = tree;
         this.clock = clock;
     }
 
@@ -58,7 +58,7 @@ final class PutBack {
 
     FreedListing list(TransferRequest request, String after) {
         return new FreedListing(ledger, request, after,
-                name -> hasCreated(FileNames.path(ledger.address() + "/" + name.substring(0, name.length() - 1))));
+                this::hasCreated);
     }
 
     /** Refuses a path from which nothing was freed, and returns what the plan says otherwise. */
@@ -87,7 +87,7 @@ final class PutBack {
         }
         String place = ledger.address() + request.putBackPath().filter(path -> !path.isEmpty()).map("/"::concat).orElse("");
         String remedy = "To get offloaded files that somebody has deleted, add --all";
-        if (!ledger.isRecorded() || !Files.exists(FileNames.path(place), LinkOption.NOFOLLOW_LINKS)) {
+        if (!ledger.isRecorded() || !tree.exists(request.putBackPath().orElse(""))) {
             throw new TransferException.Refused("the ledger has no freed file for " + Shell.quote(place) + ". " + remedy);
         }
         return new Notice("No freed file is missing there. " + remedy + ".", false);
@@ -104,34 +104,56 @@ final class PutBack {
 
     /** A freed share keeps its folders, so an empty one is a bare mount point, where nobody would find the files. */
     private void requireNonEmptyShare() throws TransferException {
-        try (Stream<Path> entries = Files.list(root)) {
-            if (entries.findAny().isEmpty()) {
-                throw new TransferException.Refused(FileNames.text(root)
+        try {
+            if (!(tree instanceof SmbTree) && tree.isEmpty("")) {
+                throw new TransferException.Refused(ledger.address()
                         + " is empty; mount the share, or fill a new one with spillway bucket export");
             }
         } catch (IOException e) {
-            throw new TransferException.Refused(FileNames.text(root) + " cannot be read: " + Posix.reason(e));
+            throw new TransferException.Refused(ledger.address() + " cannot be read: " + Posix.reason(e));
         }
     }
 
+    private String nameOf(Path folder) {
+        return FileNames.text(folder).substring(ledger.address().length()).replaceFirst("^/", "") + "/";
+    }
+
     void recordCreated(Path folder) {
+        recordCreated(nameOf(folder));
+    }
+
+    /** @param folder relative to the root, and ending in a slash */
+    void recordCreated(String folder) {
         if (createdFolders.size() < MAX_REMEMBERED_FOLDERS) {
             createdFolders.add(folder);
         }
     }
 
     boolean hasCreated(Path folder) {
+        return hasCreated(nameOf(folder));
+    }
+
+    boolean hasCreated(String folder) {
         return createdFolders.contains(folder);
     }
 
+    private Optional<Quarantine> findQuarantine() throws IOException {
+        return tree instanceof SmbTree server ? Quarantine.find(server) : Quarantine.find(FileNames.path(ledger.address()));
+    }
+
     /** Moves a file out of the quarantine into its folder, which must exist. Returns false if it is not there. */
-    boolean takeBack(String name, ExportedFile file) throws IOException {
-        try (Quarantine quarantine = Quarantine.find(root).orElse(null)) {
-            if (quarantine == null || !quarantine.takeBack(name)) {
-                return false;
-            }
+    boolean takeBack(String name) throws IOException {
+        try (Quarantine quarantine = findQuarantine().orElse(null)) {
+            return quarantine != null && quarantine.takeBack(name);
         } catch (NoSuchFileException _) {
             // Its grace period has just ended.
+            return false;
+        }
+    }
+
+    /** Takes a file back into a folder of this machine, where it then counts as just read. */
+    boolean takeBack(String name, ExportedFile file) throws IOException {
+        if (!takeBack(name)) {
             return false;
         }
         try (OpenFolder folder = OpenFolder.open(file.folder())) {
@@ -144,16 +166,15 @@ final class PutBack {
 
     /** Deletes the notes beside these files, if nothing that they list is missing any more. */
     void removeOutdatedNotes(List<String> names) throws ObjectStoreException {
-        try (Quarantine quarantine = Quarantine.find(root).orElse(null)) {
+        try (Quarantine quarantine = findQuarantine().orElse(null)) {
             if (quarantine != null) {
                 for (String folder : names.stream().map(name -> name.substring(0, name.lastIndexOf('/') + 1)).distinct()
                         .toList()) {
                     if (examinedNotes.size() >= MAX_REMEMBERED_FOLDERS) {
                         examinedNotes.clear();
                     }
-                    if (examinedNotes.add(folder) && Files.exists(
-                            FileNames.path(ledger.address() + "/" + folder + ShareNames.NOTE), LinkOption.NOFOLLOW_LINKS)) {
-                        quarantine.removeOutdatedNote(folder, ledger.missingFiles(root));
+                    if (examinedNotes.add(folder) && tree.exists(folder + ShareNames.NOTE)) {
+                        quarantine.removeOutdatedNote(folder, ledger.missingFiles(tree));
                     }
                 }
             }

@@ -28,8 +28,7 @@ import java.util.function.Supplier;
  */
 public record AllowedFolders(String setting, Supplier<List<Path>> roots, Supplier<List<Path>> own) {
     /** The message does not repeat the address, which may hold a password. */
-    public static final String SMB_REFUSAL = "only survey and offload take an smb:// address; mount the share, and name"
-            + " its folder";
+    public static final String SMB_REFUSAL = "only survey, offload, free-source and put-back take an smb:// address; mount the share, and name its folder";
     /** The last successfully resolved real path of each configured folder and target. */
     private static final Map<Path, Path> RESOLVED = new ConcurrentHashMap<>();
 

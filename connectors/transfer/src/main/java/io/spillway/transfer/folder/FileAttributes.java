@@ -51,10 +51,10 @@ public record FileAttributes(Map<String, String> fields, Map<String, String> xat
      * @return empty if the object holds the file's mode, owner, modification time, ACLs, extended attributes and hard
      *     links
      */
-    public static Optional<String> findUnkept(Path file, FileStatus status, ObjectStat object) throws IOException {
-        FileAttributes attributes = read(file, status, object.ref().key());
+    public static Optional<String> findUnkept(FileTree tree, String name,  FileStatus status, ObjectStat object) throws IOException {
+        FileAttributes attributes = of(status, tree.readAttributes(name, status), object.ref().key());
         return attributes.omitsAcls() || attributes.omitsXattrs()
-                ? Optional.of("ACL or extended attributes over 16 KiB")
+                ? Optional.of("ACL, streams or extended attributes over 16 KiB")
                 : attributes.findDifference(status, object);
     }
 

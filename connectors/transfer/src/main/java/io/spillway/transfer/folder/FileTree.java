@@ -4,6 +4,7 @@ import io.spillway.transfer.TransferException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The files below one folder, on a file system of this machine or on a file server. A name is relative to that folder,
@@ -30,7 +31,26 @@ public interface FileTree extends AutoCloseable {
     /** Lists a folder in no order, without "." and "..". */
     void list(String folder, NameVisitor visitor) throws IOException;
 
+    default boolean isEmpty(String folder) throws IOException {
+        var empty = new AtomicBoolean(true);
+        list(folder, _ -> {
+            empty.set(false);
+            return false;
+        });
+        return empty.get();
+    }
+
     FileStatus stat(String name) throws IOException;
+
+    /** Returns false also for an entry that cannot be examined. */
+    default boolean exists(String name) {
+        try {
+            var _ = stat(name);
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
 
     /** Reads the ACLs and all other attributes that a status lacks, in the form of {@link Xattrs}. */
     SortedMap<String, String> readAttributes(String name, FileStatus status) throws IOException;

@@ -244,21 +244,14 @@ public final class FolderImport implements Transfer {
             // A clash among the objects of other clients is no fault of this import.
             if (compared.findings().size() < MAX_CLASHES && name.indexOf('\0') < 0
                     && !("/" + name + "/").contains("/../")
-                    && exists(name)) {
+                    && tree.exists(name)) {
                 compared.report(Kind.DIFFERENT, name, "the bucket has a file and a folder of this name, and an export"
                         + " cannot write both; rename or delete the older one in the bucket");
             }
         });
     }
 
-    private boolean exists(String name) {
-        try {
-            var _ = tree.stat(name);
-            return true;
-        } catch (IOException _) {
-            return false;
-        }
-    }
+    
 
     /** Files that share one page of the bucket, their syncs and one log command. */
     private final class Batch extends ItemBatch implements PacksAhead.Packable {

@@ -2,7 +2,9 @@ package io.spillway.transfer.free;
 
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.FileTree;
 import io.spillway.transfer.folder.Posix;
+import io.spillway.transfer.folder.SourceFile;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.LinkedHashMap;
@@ -81,8 +83,8 @@ public final class CheckedFile {
     }
 
     /** Measures the part of the file's size that its deletion does not free. */
-    void measureHoles(Descriptor folder) throws IOException {
-        holeBytes = Math.max(0, status.size() - Posix.allocatedBytes(folder.child(fileName())));
+    void measureHoles(ShareFolder folder) throws IOException {
+        holeBytes = Math.max(0, status.size() - folder.readAllocatedBytes(fileName()));
     }
 
     public boolean isSafe() {
@@ -104,18 +106,22 @@ public final class CheckedFile {
     void keepOnShare(IOException failure) {
         if (failure instanceof NoSuchFileException) {
             keepOnShare(Outcome.CHANGED, "it was moved or deleted meanwhile");
+        } else if (failure instanceof SourceFile.Changed) {
+            keepOnShare(Outcome.CHANGED, "it changed during the check");
+        } else if (failure instanceof FileTree.InUseException) {
+            keepOnShare(Outcome.IN_USE, "");
         } else {
             keepOnShare(Outcome.FAILED, Posix.reason(failure));
         }
     }
 
     /** Returns whether the file has no writer, and has not changed since it was listed. Otherwise it is kept. */
-    boolean confirmUnused(Descriptor folder, Share share) throws IOException {
+    boolean confirmUnused(ShareFolder folder, Share share) throws IOException {
         // In this order, a writer that has just closed the file shows by its change time.
         if (share.hasWriter(folder, fileName())) {
             keepOnShare(Outcome.IN_USE, "");
         }
-        keepIfChanged(FileStatus.of(folder.child(fileName())));
+        keepIfChanged(folder.stat(fileName()));
         return isSafe();
     }
 

@@ -1,14 +1,5 @@
 package io.spillway.transfer.free;
 
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.BatchReads;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
@@ -18,9 +9,18 @@ import io.spillway.cluster.api.transition.Batches;
 import io.spillway.line.pace.Throttle;
 import io.spillway.transfer.ItemBatch;
 import io.spillway.transfer.PartsDigest;
+import io.spillway.transfer.free.ShareFolder.OpenFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 
 /** Compares the bytes of files with their objects, and keeps each file that differs. */
-record ContentCheck(ContainerName bucket, Descriptor tree, BatchReads reads, Throttle throttle) {
+record ContentCheck(ContainerName bucket, ShareFolder tree, BatchReads reads, Throttle throttle) {
     /** Each thread holds one batch, so a job holds up to 32 MiB. */
     static final int THREADS = 8;
     /** Each file weighs at least this much, so that a batch of tiny files does not wait for a share too long. */
@@ -60,7 +60,7 @@ record ContentCheck(ContainerName bucket, Descriptor tree, BatchReads reads, Thr
     private String computeEtag(CheckedFile file) throws IOException {
         var digest = new PartsDigest(ChecksumAlgorithm.MD5, file.object().partSizes());
         ByteBuffer buffer = ByteBuffer.allocate(bufferSize(file));
-        try (Descriptor source = open(file)) {
+        try (OpenFile source = open(file)) {
             while (source.fill(buffer.clear()).hasRemaining()) {
                 throttle.throwIfStopped();
                 digest.update(buffer.array(), buffer.limit());
@@ -74,7 +74,7 @@ record ContentCheck(ContainerName bucket, Descriptor tree, BatchReads reads, Thr
         ByteBuffer stored = ByteBuffer.allocate(bufferSize(file));
         ByteBuffer original = ByteBuffer.allocate(bufferSize(file));
         try (ObjectContent content = fetched.isPresent() ? fetched.get() : reads.openInTarget(bucket, file.object());
-                Descriptor source = open(file)) {
+                OpenFile source = open(file)) {
             boolean equal = true;
             while (equal && content.read(stored.clear()) >= 0) {
                 throttle.throttleAndCount(stored.flip().remaining());
@@ -100,8 +100,8 @@ record ContentCheck(ContainerName bucket, Descriptor tree, BatchReads reads, Thr
         return Math.clamp(file.status().size(), 1, ObjectContent.PREFERRED_BUFFER);
     }
 
-    private Descriptor open(CheckedFile file) throws IOException {
-        try (Descriptor folder = tree.openFolder(CheckedFile.folderOf(file.name()))) {
+    private OpenFile open(CheckedFile file) throws IOException {
+        try (ShareFolder folder = tree.openFolder(CheckedFile.folderOf(file.name()))) {
             return folder.openFile(file.fileName());
         }
     }

@@ -1,6 +1,17 @@
 package io.spillway.transfer.free;
 
-import java.io.Closeable;
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
+import io.spillway.cluster.api.file.FileTrees;
+import io.spillway.transfer.folder.FileAcls;
+import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.FileTree;
+import io.spillway.transfer.folder.Libc;
+import io.spillway.transfer.folder.LocalTree;
+import io.spillway.transfer.folder.Posix;
+import io.spillway.transfer.folder.Xattrs;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
@@ -8,24 +19,24 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.Set;
 import java.util.stream.Stream;
 
-import io.spillway.cluster.api.file.FileTrees;
-import io.spillway.transfer.folder.FileNames;
-import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.folder.Libc;
-import io.spillway.transfer.folder.Posix;
-
-import static java.lang.foreign.ValueLayout.ADDRESS;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-
-/** An open file or folder of a share. It was reached without following any symbolic link. */
-final class Descriptor implements Closeable {
+/** An open file or folder of a share on this machine. It was reached without following any symbolic link. */
+final class Descriptor implements ShareFolder, ShareFolder.OpenFile {
+    private static final int GROUP_AND_OTHER_BITS = 077;
+    private static final int GROUP_AND_OTHER_SEARCH = 0011;
     private static final boolean ARM = System.getProperty("os.arch").equals("aarch64");
     private static final int O_DIRECTORY = ARM ? 0x4000 : 0x10000;
     private static final int O_NOFOLLOW = ARM ? 0x8000 : 0x20000;
@@ -76,18 +87,50 @@ final class Descriptor implements Closeable {
         }
     }
 
-    Descriptor openFile(String name) throws IOException {
+    @Override
+    public Descriptor openFile(String name) throws IOException {
         return new Descriptor(child(name), FileNames.resolve(openedAt, name), 0);
     }
 
-    /** Opens a folder below this one. The empty path opens this folder again. */
+    @Override public
     Descriptor openFolder(String relative) throws IOException {
         return descend(relative, /* creates= */ false);
     }
 
-    /** Opens a folder below this one, and durably creates the missing ones with access for their owner alone. */
+    @Override public
     Descriptor createFolder(String relative) throws IOException {
         return descend(relative, /* creates= */ true);
+    }
+
+    @Override
+    public Descriptor createPrivateFolder(String name) throws IOException {
+        Descriptor folder = createFolder(name);
+        try {
+            if (!folder.isPrivate()) {
+                throw new IOException(name + " must belong to the user of the service, and have the mode 700");
+            }
+            return folder;
+        } catch (IOException e) {
+            folder.close();
+            throw e;
+        }
+    }
+
+    private boolean isPrivate() throws IOException {
+        FileStatus status = status();
+        if ((status.mode() & GROUP_AND_OTHER_BITS) != 0) {
+            return false;
+        }
+        if (status.uid() == FileStatus.read(Path.of("/proc/self")).uid()) {
+            return true;
+        }
+        // A server may map the service to another user, whom only a new file reveals.
+        Path probe = Files.createTempFile(handle, ".owner", "");
+        try {
+            return FileStatus.of(probe).uid() == status.uid();
+        } finally {
+            Files.delete(probe);
+        }
     }
 
     private Descriptor descend(String relative, boolean creates) throws IOException {
@@ -117,20 +160,76 @@ final class Descriptor implements Closeable {
         return FileNames.resolve(handle, name);
     }
 
-    boolean has(String name) throws IOException {
+    @Override
+    public FileTree tree() {
+        return new LocalTree(handle, Set.of());
+    }
+
+    @Override
+    public FileStatus stat(String name) throws IOException {
+        return FileStatus.of(child(name));
+    }
+
+    @Override
+    public String owner() throws IOException {
+        return Integer.toString(status().uid());
+    }
+
+    @Override
+    public Instant readBirthTime(String name) throws IOException {
+        return Files.readAttributes(child(name), BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS).creationTime()
+                .toInstant();
+    }
+
+    @Override
+    public long readAllocatedBytes(String name) throws IOException {
+        return Posix.allocatedBytes(child(name));
+    }
+
+    @Override
+    public void createFile(String name, String owner) throws IOException {
+        Files.createFile(child(name));
+    }
+
+    @Override
+    public void admitReadersOf(ShareFolder folder) throws IOException {
+        // Some users may enter the folder but not list it.
+        int mode = folder.status().mode();
+        boolean hidesNames = (mode & ~(mode >> 2) & GROUP_AND_OTHER_SEARCH) != 0
+                || FileAcls.allowsSearchOnly(new Xattrs(((Descriptor) folder).handle).readAll());
+        Files.setAttribute(handle, "unix:mode", hidesNames ? 0600 : 0644);
+    }
+
+    @Override
+    public void append(String text) throws IOException {
+        Files.writeString(handle, text, StandardOpenOption.APPEND, StandardOpenOption.SYNC);
+    }
+
+    @Override
+    public void moveChecked(String name, FileStatus checked, ShareFolder destination) throws IOException {
+        Files.move(child(name), ((Descriptor) destination).child(name), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    @Override
+    public void deleteChecked(String name, FileStatus checked) throws IOException {
+        Files.delete(child(name));
+    }
+
+    @Override
+    public void deleteIfEmpty(String name) throws IOException {
         try {
-            var _ = FileStatus.of(child(name));
-            return true;
-        } catch (NoSuchFileException _) {
-            return false;
+            Files.deleteIfExists(child(name));
+        } catch (DirectoryNotEmptyException _) {
+            // The job reports the files that could not return.
         }
     }
 
-    FileStatus status() throws IOException {
+    @Override
+    public FileStatus status() throws IOException {
         return FileStatus.read(handle);
     }
 
-    /** Fails if this folder, or one above it, was renamed since it was opened, possibly out of the share. */
+    @Override public
     void requireInPlace() throws IOException {
         // A share that ignores case may spell the path differently.
         if (!FileNames.text(Files.readSymbolicLink(handle)).equalsIgnoreCase(FileNames.text(openedAt))) {
@@ -138,7 +237,7 @@ final class Descriptor implements Closeable {
         }
     }
 
-    /** Fills the buffer, except at the end of the file. */
+    @Override public
     ByteBuffer fill(ByteBuffer buffer) throws IOException {
         while (buffer.hasRemaining() && Posix.read(number, openedAt, buffer) > 0) {
             // A read may return fewer bytes than were asked for.
@@ -147,7 +246,7 @@ final class Descriptor implements Closeable {
     }
 
     /** Asks for a read lease, which Linux refuses while any process has the file open or mapped for writing. */
-    boolean hasWriter() throws IOException {
+    @Override public boolean hasWriter() throws IOException {
         try {
             // A writer that breaks the lease would otherwise send SIGIO, which ends the process.
             control(F_SETSIG, SIGURG);
@@ -170,12 +269,9 @@ final class Descriptor implements Closeable {
         }
     }
 
-    /**
-     * Moves an entry out of this folder, in which no user may write, to the same name in another folder.
-     *
-     * @throws FileAlreadyExistsException if another file has that name there
-     */
-    void moveWithoutReplacing(String name, Descriptor destination) throws IOException {
+    @Override
+    public void moveWithoutReplacing(String name, ShareFolder folder) throws IOException {
+        Descriptor destination = (Descriptor) folder;
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment bytes = Libc.string(arena, FileNames.unescape(name));
             long _ = Libc.call(arena, child(name),
@@ -203,7 +299,7 @@ final class Descriptor implements Closeable {
                 && first.modified().equals(second.modified());
     }
 
-    void sync() throws IOException {
+    @Override public void sync() throws IOException {
         FileTrees.sync(handle);
     }
 

@@ -1,8 +1,9 @@
 package io.spillway.transfer.free;
 
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.Path;
+import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.folder.FileTree;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -10,8 +11,6 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-
-import io.spillway.transfer.folder.FileNames;
 
 /**
  * Finds the files that a program treats as one document together with others: a repository, a package, a sidecar. They
@@ -47,7 +46,7 @@ final class Documents {
 
     private static final int MAX_NAME_BYTES = 255;
 
-    private final Path root;
+    private final FileTree tree;
     /** The verdicts on the last folder and on those above it. A walk asks for the folders in order. */
     private final Deque<Verdict> chain = new ArrayDeque<>();
 
@@ -65,10 +64,10 @@ final class Documents {
 
     private record Verdict(String folder, Optional<String> document) {}
 
-    /** @param root the root of the share, which may itself lie in a package */
-    Documents(Path root) {
-        this.root = root;
-        chain.push(new Verdict("", Stream.of(FileNames.text(root).split("/", -1))
+    /** The root of the share may itself lie in a package. */
+    Documents(Share share) {
+        this.tree = share.tree();
+        chain.push(new Verdict("", Stream.of(share.address().split("/", -1))
                 .filter(segment -> PACKAGE.matcher(segment).matches()).findFirst().map("inside "::concat)
                 .or(() -> findKind("").map(kind -> "the share is a " + kind))));
     }
@@ -110,7 +109,14 @@ final class Documents {
 
     /** An entry that cannot be examined counts as present, unless its name is too long to exist. */
     private boolean mayExist(String name) {
-        return FileNames.unescape(name.substring(CheckedFile.folderOf(name).length())).length <= MAX_NAME_BYTES
-                && !Files.notExists(FileNames.path(FileNames.text(root) + "/" + name), LinkOption.NOFOLLOW_LINKS);
+        if (FileNames.unescape(name.substring(CheckedFile.folderOf(name).length())).length > MAX_NAME_BYTES) {
+            return false;
+        }
+        try {
+            var _ = tree.stat(name);
+            return true;
+        } catch (IOException e) {
+            return !(e instanceof NoSuchFileException);
+        }
     }
 }

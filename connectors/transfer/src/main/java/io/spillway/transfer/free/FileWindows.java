@@ -1,21 +1,19 @@
 package io.spillway.transfer.free;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.Predicate;
-
 import io.spillway.line.pace.Throttle;
 import io.spillway.transfer.Excludes;
 import io.spillway.transfer.Finding;
 import io.spillway.transfer.Tally.Amount;
 import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.FileTree;
 import io.spillway.transfer.folder.FolderWalk;
 import io.spillway.transfer.folder.FolderWalk.Entry;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Lists a tree in windows of files, each of which a job checks together and then records with one checkpoint. */
 final class FileWindows {
@@ -34,14 +32,14 @@ final class FileWindows {
     }
 
     /** Lists the files whose removal frees space. Folders, links and empty files always stay. */
-    static FileWindows ofShare(Path root, String after, Excludes excludes, Set<Path> own, Throttle throttle)
+    static FileWindows ofShare(FileTree tree, String after, Excludes excludes,  Throttle throttle)
             throws IOException {
-        return new FileWindows(new FolderWalk(root, after, excludes, own, FolderWalk.BATCH),
+        return new FileWindows(new FolderWalk(tree, after, excludes,  FolderWalk.BATCH),
                 status -> status.type() == FileStatus.FILE && status.size() > 0, throttle);
     }
 
-    static FileWindows ofQuarantine(Descriptor job, String after, Throttle throttle) throws IOException {
-        return new FileWindows(new FolderWalk(job.handle(), after, new Excludes(List.of()), Set.of(), FolderWalk.BATCH),
+    static FileWindows ofQuarantine(ShareFolder job, String after, Throttle throttle) throws IOException {
+        return new FileWindows(new FolderWalk(job.tree(), after, new Excludes(List.of()), FolderWalk.BATCH),
                 status -> status.type() != FileStatus.FOLDER, throttle);
     }
 

@@ -4,14 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.transfer.ShareNames;
-import io.spillway.transfer.folder.FileAcls;
 import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.folder.Xattrs;
+import io.spillway.transfer.free.ShareFolder.OpenFile;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -24,13 +21,13 @@ import java.util.stream.Collectors;
  *
  * @param owner the user that the service has on the share; a file of anybody else is never changed
  */
-record FolderNote(Descriptor folder, int owner) {
+record FolderNote(ShareFolder folder, String owner) {
     private static final String HEADING = """
             The files listed below were moved from this folder to the Spillway archive.
             To get one back, ask your administrator to run the command above its name, or
             to use "Put back" on the dashboard. Some may be back already.
             """;
-    private static final int GROUP_AND_OTHER_SEARCH = 0011;
+    
 
     void append(FreeRequest request, String relative, List<CheckedFile> files, Instant now) throws IOException {
         String command = Shell.command("spillway", "bucket", "put-back", request.bucketAndPrefix(),
@@ -43,21 +40,17 @@ record FolderNote(Descriptor folder, int owner) {
                 file.status().modified().truncatedTo(ChronoUnit.SECONDS), file.status().size())));
         folder.requireInPlace();
         if (!folder.has(ShareNames.NOTE)) {
-            Files.createFile(folder.child(ShareNames.NOTE));
+            folder.createFile(ShareNames.NOTE, owner);
         }
-        try (Descriptor note = open()) {
+        try (OpenFile note = open()) {
             long size = note.status().size();
             // A kill may have left only the start of the heading.
             text.insert(0, HEADING.substring((int) Math.min(size, HEADING.length())));
             if (size == 0) {
                 // The note must not show names to users who may enter the folder but not list it.
-                int mode = folder.status().mode();
-                boolean hidesNames = (mode & ~(mode >> 2) & GROUP_AND_OTHER_SEARCH) != 0
-                        || FileAcls.allowsSearchOnly(new Xattrs(folder.handle()).readAll());
-                Files.setAttribute(note.handle(), "unix:mode",
-                        hidesNames ? 0600 : 0644);
+                note.admitReadersOf(folder);
             }
-            Files.writeString(note.handle(), text, StandardOpenOption.APPEND, StandardOpenOption.SYNC);
+            note.append(text.toString());
         }
         folder.sync();
     }
@@ -77,11 +70,11 @@ record FolderNote(Descriptor folder, int owner) {
         open().close();
     }
 
-    Descriptor open() throws IOException {
-        Descriptor note = folder.openFile(ShareNames.NOTE);
+    OpenFile open() throws IOException {
+        OpenFile note = folder.openFile(ShareNames.NOTE);
         try {
             FileStatus status = note.status();
-            if (status.type() != FileStatus.FILE || status.links() != 1 || status.uid() != owner
+            if (status.type() != FileStatus.FILE || status.links() != 1 || !note.owner().equals(owner)
                     || !HEADING.startsWith(UTF_8.decode(note.fill(ByteBuffer.allocate(HEADING.length()))).toString())) {
                 throw new IOException(ShareNames.NOTE + " in its folder is not as Spillway wrote it; repair the note"
                         + " (its heading and owner, UTF-8 without a BOM, LF line ends, no links), and rename it only if"
@@ -96,14 +89,17 @@ record FolderNote(Descriptor folder, int owner) {
 
     /** Returns whether the note ends before its heading does: it was emptied, or its first append has not finished. */
     boolean lacksHeading() throws IOException {
-        try (Descriptor note = open()) {
+        try (OpenFile note = open()) {
             return note.status().size() < HEADING.length();
         }
     }
 
     /** Deletes the note, unless it is somebody else's file. */
     void delete() throws IOException {
-        open().close();
-        Files.delete(folder.child(ShareNames.NOTE));
+        FileStatus checked;
+        try (OpenFile note = open()) {
+            checked = note.status();
+        }
+        folder.deleteChecked(ShareNames.NOTE, checked);
     }
 }

@@ -2,7 +2,6 @@ package io.spillway.transfer.free;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.nio.file.DirectoryStream;
 import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
@@ -10,6 +9,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -50,19 +50,19 @@ record Format26Notes(Path root) {
             FileStatus owned = share.has(ShareNames.QUARANTINE)
                     ? FileStatus.of(share.child(ShareNames.QUARANTINE))
                     : FileStatus.read(Path.of("/proc/self"));
-            var note = new FolderNote(opened, owned.uid());
+            var note = new FolderNote(opened, Integer.toString(owned.uid()));
             if (note.lacksHeading() && !Quarantine.hasJobIn(root, folder)) {
                 throw new IOException("the note was emptied");
             }
-            return visitMissing(note, visitor);
+            return visitMissing(note, opened, visitor);
         } catch (NoSuchFileException _) {
             return true;
         }
     }
 
-    private static <E extends Exception> boolean visitMissing(FolderNote note, Visitor<E> visitor) throws IOException, E {
+    private static <E extends Exception> boolean visitMissing(FolderNote note, Descriptor folder,  Visitor<E> visitor) throws IOException, E {
         Set<String> cut = new HashSet<>();
-        try (Descriptor file = note.open(); BufferedReader lines = Files.newBufferedReader(file.handle())) {
+        try (Descriptor file = (Descriptor) note.open(); BufferedReader lines = Files.newBufferedReader(file.handle())) {
             for (String line = readLine(lines); line != null; line = readLine(lines)) {
                 Matcher item = ITEM.matcher(line);
                 Matcher damaged = DAMAGED_ITEM.matcher(line);
@@ -70,7 +70,7 @@ record Format26Notes(Path root) {
                 if (item.lookingAt()) {
                     FreedFile listed = parse(item);
                     cut.removeIf(start -> isStartOfEntry(start, listed.name()));
-                    if (!isBack(note.folder(), listed) && !visitor.visit(listed)) {
+                    if (!isBack(folder, listed) && !visitor.visit(listed)) {
                         return false;
                     }
                 } else if (damaged.lookingAt()) {
@@ -84,7 +84,7 @@ record Format26Notes(Path root) {
         // An entry is written before its file moves. If a crash truncated the entry, the file is therefore still in the
         // folder, or a later entry lists it. Any other truncated entry means that the note was damaged.
         if (!cut.isEmpty()) {
-            removeEntriesOfUnmovedFiles(note.folder(), cut);
+            removeEntriesOfUnmovedFiles(folder, cut);
             if (!cut.isEmpty()) {
                 throw new IOException("the note was edited or cut short");
             }

@@ -20,8 +20,8 @@ import io.spillway.transfer.TransferException.Unreachable;
 import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.free.FreeProgress.Phase;
 import io.spillway.transfer.free.FreeProgress.Total;
+import io.spillway.transfer.smb.SmbTree;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,7 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +50,8 @@ final class FreeRun {
     private final FreeRequest request;
     private final RequestContext owner;
     private final ShareLedger ledger;
+    /** The connection of this run, if the share is on an SMB server. */
+    private @Nullable SmbTree server;
 
     FreeRun(JobRun<FreeJob> run, FreeJobs jobs, InstantSource clock) {
         this.run = run;
@@ -76,8 +78,16 @@ final class FreeRun {
     }
 
     /** Fails if the job was stopped, its grant was withdrawn or its share is not mounted. */
-    private Path openShare() throws TransferException {
+    private void requireShare() throws TransferException {
         run.throttle().throwIfStopped();
+        if (server != null) {
+            server.requireReachable();
+        } else {
+            Path _ = openFolder();
+        }
+    }
+
+    private Path openFolder() throws TransferException {
         return onlyReads()
                 ? jobs.access().openForReading(request.folder())
                 : jobs.access().openForWriting(request.folder());
@@ -89,19 +99,17 @@ final class FreeRun {
             run.throttle().sleep(GRACE_POLL);
             return;
         }
-        Path path = openShare();
-        try (Descriptor root = Descriptor.openRoot(path)) {
-            if (run.state() == JobState.PLANNING) {
-                plan(Share.at(path), root);
-            } else if (request.listOnly()) {
-                list(Share.at(path), root);
-            } else {
-                if (progress().phase() != Phase.PLAN && run.state() == JobState.RUNNING) {
-                    // The job may have started before the upgrade.
-                    migrate();
+        run.throttle().throwIfStopped();
+        try {
+            if (request.folder().isOnSmb()) {
+                try (SmbTree tree = jobs.access().smb().open(request.bucket().namespace(), request.folder().path())) {
+                    server = tree;
+                    advance(Share.on(tree), new SmbFolder(tree, ""));
                 }
-                try (Quarantine quarantine = Quarantine.create(root)) {
-                    advance(Share.at(path), root, quarantine);
+            } else {
+                Path path = openFolder();
+                try (Descriptor root = Descriptor.openRoot(path)) {
+                    advance(Share.at(path, jobs.access().readable().ownFolders()), root);
                 }
             }
         } catch (IOException e) {
@@ -109,7 +117,24 @@ final class FreeRun {
         }
     }
 
-    private void advance(Share share, Descriptor root, Quarantine quarantine)
+    private void advance(Share share, ShareFolder root)
+            throws IOException, TransferException, ObjectStoreException, InterruptedException {
+        if (run.state() == JobState.PLANNING) {
+            plan(share, root);
+        } else if (request.listOnly()) {
+            list(share, root);
+        } else {
+            if (progress().phase() != Phase.PLAN && run.state() == JobState.RUNNING) {
+                // The job may have started before the upgrade.
+                migrate();
+            }
+            try (Quarantine quarantine = Quarantine.create(root)) {
+                advance(share, root, quarantine);
+            }
+        }
+    }
+
+    private void advance(Share share, ShareFolder root, Quarantine quarantine)
             throws IOException, TransferException, ObjectStoreException, InterruptedException {
         Phase phase = progress().phase();
         if (phase != Phase.PLAN && !quarantine.listJobs().contains(id)) {
@@ -117,14 +142,14 @@ final class FreeRun {
                     + " was renamed or deleted; spillway bucket put-back gets the files from the bucket")));
             return;
         }
-        try (Descriptor own = quarantine.openJob(id)) {
+        try (ShareFolder own = quarantine.openJob(id)) {
             boolean cancelled = run.state() == JobState.CANCELLING;
             if (cancelled && phase.compareTo(Phase.DELETE) < 0) {
                 save(progress().with(Total.QUARANTINED, count(own)).begin(Phase.RETURN));
                 return;
             }
             switch (phase) {
-                case PLAN -> prepare(quarantine);
+                case PLAN -> prepare(share, quarantine);
                 case VERIFY -> {
                     verifyAndMove(share, root, quarantine);
                     Amount moved = count(own);
@@ -143,7 +168,7 @@ final class FreeRun {
                     save(progress().begin(Phase.RETURN));
                 }
                 case RETURN -> {
-                    save(returnFiles(quarantine, id, progress()));
+                    save(returnFiles(share, quarantine, id, progress()));
                     recount(Total.RETURNED, own);
                     finish(cancelled ? JobState.CANCELLED : JobState.DONE);
                     if (run.job().state().isOver()) {
@@ -162,12 +187,12 @@ final class FreeRun {
         }
     }
 
-    private Amount count(Descriptor folder) throws IOException {
+    private Amount count(ShareFolder folder) throws IOException {
         return FileWindows.ofQuarantine(folder, "", run.throttle()).count();
     }
 
     /** Attributes to a total what has left the quarantine uncounted, as happens between a checkpoint and a crash. */
-    private void recount(Total total, Descriptor own) throws IOException, ObjectStoreException {
+    private void recount(Total total, ShareFolder own) throws IOException, ObjectStoreException {
         Amount left = count(own);
         save(progress().plus(total, minus(progress().get(Total.QUARANTINED), left)).with(Total.QUARANTINED, left));
     }
@@ -187,9 +212,9 @@ final class FreeRun {
                         + request.folder().path() + "/" + ShareNames.QUARANTINE + ", and must be moved out by hand")));
     }
 
-    private SafetyCheck newCheck(Share share, Descriptor tree) {
+    private SafetyCheck newCheck(Share share, ShareFolder tree) {
         return new SafetyCheck(run.job(), share, tree, jobs.reads, jobs.offsite.apply(request.bucket()), clock,
-                run.throttle(), new Documents(share.root()));
+                run.throttle(), new Documents(share));
     }
 
     private Excludes excludes() {
@@ -197,13 +222,13 @@ final class FreeRun {
     }
 
     private FileWindows walk(Share share, Excludes excludes) throws IOException {
-        return FileWindows.ofShare(share.root(), progress().cursor(), excludes, jobs.access().readable().ownFolders(),
+        return FileWindows.ofShare(share.tree(), progress().cursor(), excludes,
                 run.throttle());
     }
 
     /** Returns the checkpoint behind a window. An unmounted share ends the attempt, instead of failing each file. */
     private FreeProgress progressAfter(List<CheckedFile> window, List<CheckedFile> counted) throws TransferException {
-        Path _ = openShare();
+        requireShare();
         counted.stream().map(CheckedFile::result)
                 .filter(file -> Set.of(Outcome.DAMAGED, Outcome.FAILED, Outcome.STRANDED).contains(file.outcome()))
                 .forEach(file -> LOG.warn("Job {} keeps {} ({}): {}", id, Shell.quote(file.name()), file.outcome(),
@@ -211,13 +236,11 @@ final class FreeRun {
         return progress().advanceTo(window.getLast().name(), counted);
     }
 
-    private void plan(Share share, Descriptor root) throws IOException, TransferException, ObjectStoreException {
-        try (Stream<Path> entries = Files.list(root.handle())) {
-            if (entries.findAny().isEmpty()) {
-                throw new Refused(request.folder().path() + " is empty; mount the share");
-            }
+    private void plan(Share share, ShareFolder root) throws IOException, TransferException, ObjectStoreException {
+        if (root.tree().isEmpty("")) {
+            throw new Refused(request.folder().path() + " is empty; " + (share.isOnSmb() ? "check the address" : "mount the share"));
         }
-        if (!share.isLocal() && !request.listOnly() && request.grace().compareTo(MIN_REMOTE_GRACE) < 0) {
+        if (!share.showsOpenFiles() && !request.listOnly() && request.grace().compareTo(MIN_REMOTE_GRACE) < 0) {
             throw new Refused("files on " + share.fileSystem()
                     + " may be open on other machines, so --grace must be at least 1d");
         }
@@ -232,7 +255,7 @@ final class FreeRun {
             examination.add(files);
             save(progressAfter(files, files));
         }
-        Path _ = openShare();
+        requireShare();
         Doubts doubts = examination.conclude(excludes, jobs.offsite.apply(request.bucket()).selectsByReads());
         List<String> notices = describePlan(share);
         if (request.listOnly()) {
@@ -243,14 +266,18 @@ final class FreeRun {
             doubts = examination.probe(doubts, root);
         }
         FreeProgress planned = progress().with(Total.PLANNED, progress().tally().get(Outcome.SAFE))
-                .with(Total.LEFT_OVER, request.listOnly() ? Amount.NONE : countLeftovers(share)).withNotices(notices)
+                .with(Total.LEFT_OVER, request.listOnly() ? Amount.NONE : countLeftovers(root)).withNotices(notices)
                 .withDoubts(doubts);
         run.checkpoint(job -> job.with(planned).withState(JobState.READY));
     }
 
     private List<String> describePlan(Share share) throws ObjectStoreException {
         List<String> notices = new ArrayList<>();
-        if (!share.isLocal()) {
+        if (share.isOnSmb()) {
+            notices.add("Files that an SMB client has open stay. Programs on the server itself and NFS clients cannot be"
+                    + " seen; a file that they write during the grace period returns to its folder. The server's"
+                    + " snapshots and recycle bin hold the space until they expire.");
+        } else if (!share.isLocal()) {
             notices.add("On " + share.fileSystem() + ", open files cannot be seen. A file that is written during the"
                     + " grace period returns to its folder. The server's snapshots hold the space until they expire.");
         }
@@ -279,12 +306,12 @@ final class FreeRun {
         return quarantine.listJobs().stream().filter(job -> !jobs.isOpen(job)).toList();
     }
 
-    private Amount countLeftovers(Share share) throws IOException {
+    private Amount countLeftovers(ShareFolder root) throws IOException {
         Amount all = Amount.NONE;
-        try (Quarantine quarantine = Quarantine.find(share.root()).orElse(null)) {
+        try (Quarantine quarantine = Quarantine.find(root).orElse(null)) {
             if (quarantine != null) {
                 for (String job : findAbandonedJobs(quarantine)) {
-                    try (Descriptor folder = quarantine.openJob(job)) {
+                    try (ShareFolder folder = quarantine.openJob(job)) {
                         all = all.plus(count(folder));
                     }
                 }
@@ -293,7 +320,7 @@ final class FreeRun {
         return all;
     }
 
-    private void list(Share share, Descriptor root)
+    private void list(Share share, ShareFolder root)
             throws IOException, TransferException, ObjectStoreException, InterruptedException {
         // A new leader lacks the list of the former one, and starts again.
         if (progress().phase() == Phase.PLAN || !jobs.lists().has(id, progress().get(Total.LISTED).bytes())) {
@@ -306,22 +333,22 @@ final class FreeRun {
             save(progressAfter(files, files).plus(Total.LISTED,
                     jobs.lists().write(id, progress().get(Total.LISTED).bytes(), CheckedFile.stillSafe(files))));
         }
-        Path _ = openShare();
+        requireShare();
         finish(JobState.DONE);
     }
 
     /** Nothing says why the files of an unknown job were safe, so they return, and are checked like all others. */
-    private void prepare(Quarantine quarantine) throws IOException, TransferException, ObjectStoreException {
+    private void prepare(Share share, Quarantine quarantine) throws IOException, TransferException, ObjectStoreException {
         enableVersioning();
         migrate();
         if (ledger.isKept() && ledger.listOverlappingShares().stream()
-                .noneMatch(share -> share.address().equals(ledger.address()))) {
+                .noneMatch(known -> known.address().equals(ledger.address()))) {
             jobs.ledger.addShare(request.bucket(), new Ledger.Share(ledger.address(), 0));
         }
         jobs.freed().register(request.bucket(), request.folder().path());
         FreeProgress next = progress().begin(Phase.VERIFY);
         for (String job : findAbandonedJobs(quarantine)) {
-            next = returnFiles(quarantine, job, next).advanceTo("", List.of());
+            next = returnFiles(share, quarantine, job, next).advanceTo("", List.of());
             quarantine.removeJob(job);
         }
         save(next);
@@ -333,7 +360,7 @@ final class FreeRun {
         }
     }
 
-    private void verifyAndMove(Share share, Descriptor root, Quarantine quarantine)
+    private void verifyAndMove(Share share, ShareFolder root, Quarantine quarantine)
             throws IOException, TransferException, ObjectStoreException, InterruptedException {
         SafetyCheck check = newCheck(share, root);
         FileWindows windows = walk(share, excludes());
@@ -346,14 +373,14 @@ final class FreeRun {
             ledger.closeUnmoved(id, files);
             leaving.values().removeIf(members -> members.stream().anyMatch(CheckedFile::isSafe));
             for (String folder : leaving.keySet()) {
-                quarantine.removeOutdatedNote(folder, ledger.missingFiles(share.root()), /* evenIfEmpty= */ true);
+                quarantine.removeOutdatedNote(folder, ledger.missingFiles(share.tree()), /* evenIfEmpty= */ true);
             }
             save(progressAfter(files, files).plus(Total.QUARANTINED, FileWindows.sum(CheckedFile.stillSafe(files))));
         }
-        Path _ = openShare();
+        requireShare();
     }
 
-    private void checkAndDelete(Share share, Descriptor own)
+    private void checkAndDelete(Share share, ShareFolder own)
             throws IOException, TransferException, ObjectStoreException, InterruptedException {
         SafetyCheck check = newCheck(share, own);
         FileWindows windows = FileWindows.ofQuarantine(own, progress().cursor(), run.throttle());
@@ -384,7 +411,7 @@ final class FreeRun {
             throws TransferException, ObjectStoreException {
         // The checkpoint fails on a node that has lost the leadership during the checks.
         save(progress());
-        Path _ = openShare();
+        requireShare();
         CheckedFile.safeByFolder(files).forEach((folder, members) -> {
             run.throttle().throwIfStopped();
             try {
@@ -396,10 +423,10 @@ final class FreeRun {
     }
 
     /** Moves a job's files behind the cursor back into place, and counts those that have to stay in the quarantine. */
-    private FreeProgress returnFiles(Quarantine quarantine, String job, FreeProgress before)
+    private FreeProgress returnFiles(Share share, Quarantine quarantine, String job, FreeProgress before)
             throws IOException, TransferException, ObjectStoreException {
         FreeProgress after = before;
-        try (Descriptor folder = quarantine.openJob(job)) {
+        try (ShareFolder folder = quarantine.openJob(job)) {
             FileWindows windows = FileWindows.ofQuarantine(folder, before.cursor(), run.throttle());
             for (List<CheckedFile> files = windows.next(); !files.isEmpty(); files = windows.next()) {
                 for (CheckedFile file : files) {
@@ -410,11 +437,13 @@ final class FreeRun {
                     }
                 }
                 ledger.closeReturned(job, CheckedFile.stillSafe(files));
-                Path _ = openShare();
+                requireShare();
                 after = after.advanceTo(files.getLast().name(), files.stream().filter(file -> !file.isSafe()).toList());
             }
         }
-        quarantine.removeNotesAndEmptyFolders(job, ledger.missingFiles(openShare()));
+        requireShare();
+        quarantine.removeNotesAndEmptyFolders(job, ledger.missingFiles(share.tree()));
+        requireShare();
         return after;
     }
 }

@@ -78,7 +78,7 @@ public final class LedgerMigration {
 
     /** Migrates each share of format 26 that contains this mounted share or lies in it, unless that is done. */
     public static void migrate(ShareLedger ledger, Prefix trust, Throttle throttle) throws IOException, ObjectStoreException {
-        if (!ledger.isKept()) {
+        if (!ledger.isKept() || ledger.isOnSmb()) {
             return;
         }
         for (String address : findUnmigrated(ledger)) {

@@ -9,7 +9,7 @@ public enum Outcome {
     NOT_IN_TARGET("in the bucket, but not tiered to a target that this site owns"),
     CHANGED("changed since the copy, or with attributes that the copy lacks; offload them again"),
     RECENTLY_READ("read recently; --idle 0s frees them too"),
-    IN_USE("open for writing"),
+    IN_USE("open in another program"),
     HARD_LINK("hard links, which are never removed"),
     EXPIRING("about to be deleted from the bucket by a rule"),
     OTHER_FILE_SYSTEM("on another file system; free that folder on its own"),

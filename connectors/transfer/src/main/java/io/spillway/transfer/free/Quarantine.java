@@ -1,40 +1,34 @@
 package io.spillway.transfer.free;
 
 import io.spillway.transfer.ShareNames;
-import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.smb.SmbTree;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.FileVisitResult;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The folder {@code .spillway-quarantine/JOB} in the root of a share, where files wait under their former paths. Its
  * contents are the only record of what a job has moved, so a crash cannot separate the record from the files.
  */
 public final class Quarantine implements Closeable {
-    private static final int GROUP_AND_OTHER_BITS = 077;
+    
 
-    private final Descriptor share;
-    private final Descriptor jobs;
+    private final ShareFolder share;
+    private final ShareFolder jobs;
 
     /** Tells whether a freed file of a folder, given relative to the root, is not back. */
     public interface MissingFiles {
         boolean anyIn(String folder) throws IOException;
     }
 
-    private Quarantine(Descriptor share, Descriptor jobs) {
+    private Quarantine(ShareFolder share, ShareFolder jobs) {
         this.share = share;
         this.jobs = jobs;
     }
@@ -42,17 +36,22 @@ public final class Quarantine implements Closeable {
     /** Opens the quarantine of a share, given by its real path, if it has one. The result is thread-safe. */
     public static Optional<Quarantine> find(Path root) throws IOException {
         try (Descriptor share = Descriptor.openRoot(root)) {
-            return share.has(ShareNames.QUARANTINE) ? Optional.of(create(share)) : Optional.empty();
+            return find(share);
         }
     }
 
-    static Quarantine create(Descriptor share) throws IOException {
-        Descriptor jobs = share.createFolder(ShareNames.QUARANTINE);
+    public static Optional<Quarantine> find(SmbTree share) throws IOException {
+        return find(new SmbFolder(share, ""));
+    }
+
+    static Optional<Quarantine> find(ShareFolder share) throws IOException {
+        return share.has(ShareNames.QUARANTINE) ? Optional.of(create(share)) : Optional.empty();
+    }
+
+    /** A user who made this folder could read private files in it, and have files of their own put into any folder. */
+    static Quarantine create(ShareFolder share) throws IOException {
+        ShareFolder jobs = share.createPrivateFolder(ShareNames.QUARANTINE);
         try {
-            if (!isPrivate(jobs)) {
-                throw new IOException(
-                        ShareNames.QUARANTINE + " must belong to the user of the service, and have the mode 700");
-            }
             return new Quarantine(share.openFolder(""), jobs);
         } catch (IOException e) {
             jobs.close();
@@ -60,44 +59,26 @@ public final class Quarantine implements Closeable {
         }
     }
 
-    /** A user who made this folder could read private files in it, and have files of their own put into any folder. */
-    private static boolean isPrivate(Descriptor jobs) throws IOException {
-        FileStatus status = jobs.status();
-        if ((status.mode() & GROUP_AND_OTHER_BITS) != 0) {
-            return false;
-        }
-        if (status.uid() == FileStatus.read(Path.of("/proc/self")).uid()) {
-            return true;
-        }
-        // A server may map the service to another user, whom only a new file reveals.
-        Path probe = Files.createTempFile(jobs.handle(), ".owner", "");
-        try {
-            return FileStatus.of(probe).uid() == status.uid();
-        } finally {
-            Files.delete(probe);
-        }
-    }
-
-    Path folder() {
-        return jobs.handle();
+    ShareFolder folder() {
+        return jobs;
     }
 
     /** Lists the jobs that have a folder here, newest first. */
     List<String> listJobs() throws IOException {
-        try (Stream<Path> entries = Files.list(jobs.handle())) {
-            return entries.map(FileNames::name).filter(name -> !name.startsWith(".")).sorted(Comparator.reverseOrder())
-                    .toList();
-        }
+        List<String> names = new ArrayList<>();
+        jobs.tree().list("", names::add);
+        return names.stream().filter(name -> !name.startsWith(".") && !ShareNames.isWrittenBySpillway(name))
+                .sorted(Comparator.reverseOrder()).toList();
     }
 
-    Descriptor openJob(String job) throws IOException {
+    ShareFolder openJob(String job) throws IOException {
         return jobs.createFolder(job);
     }
 
     /** Moves checked files of one folder here, and gives an outcome to each file that stays. */
     void moveIn(FreeJob job, String folder, List<CheckedFile> files, Share origin, Instant now) throws IOException {
-        try (Descriptor from = share.openFolder(folder); Descriptor to = jobs.createFolder(job.id() + "/" + folder)) {
-            var note = new FolderNote(from, jobs.status().uid());
+        try (ShareFolder from = share.openFolder(folder); ShareFolder to = jobs.createFolder(job.id() + "/" + folder)) {
+            var note = new FolderNote(from, jobs.owner());
             // The note comes first, so that no crash leaves a file missing without an explanation.
             note.append(job.request(), folder, files, now);
             for (CheckedFile file : files) {
@@ -115,32 +96,32 @@ public final class Quarantine implements Closeable {
         }
     }
 
-    private static void moveIn(CheckedFile file, Descriptor from, Descriptor to, Share origin) throws IOException {
+    private static void moveIn(CheckedFile file, ShareFolder from, ShareFolder to, Share origin) throws IOException {
         String name = file.fileName();
         from.requireInPlace();
         to.requireInPlace();
         if (to.has(name)) {
             throw new IOException("an earlier file of this name is in the quarantine");
         }
-        Files.move(from.child(name), to.child(name), StandardCopyOption.ATOMIC_MOVE);
+        from.moveChecked(name, file.status(), to);
         // A user may have replaced or opened the file just before the rename. After a crash here, the check before
         // the deletion finds that.
-        if (!Descriptor.isSameFile(file.status(), FileStatus.of(to.child(name))) || origin.hasWriter(to, name)) {
+        if (!Descriptor.isSameFile(file.status(), to.stat(name)) || origin.hasWriter(to, name)) {
             file.keepOnShare(Outcome.CHANGED, "it was replaced or opened during the move");
             to.moveWithoutReplacing(name, from);
         }
     }
 
     /** Deletes proven files of one folder below a job's folder, and gives an outcome to each file that stays. */
-    static void delete(Descriptor job, String folder, List<ProvenFile> files, Share origin) throws IOException {
-        try (Descriptor opened = job.openFolder(folder)) {
+    static void delete(ShareFolder job, String folder, List<ProvenFile> files, Share origin) throws IOException {
+        try (ShareFolder opened = job.openFolder(folder)) {
             for (ProvenFile proven : files) {
                 CheckedFile file = proven.file();
                 try {
                     file.measureHoles(opened);
                     opened.requireInPlace();
                     if (file.confirmUnused(opened, origin)) {
-                        Files.delete(opened.child(file.fileName()));
+                        opened.deleteChecked(file.fileName(), file.status());
                     }
                 } catch (IOException e) {
                     file.keepOnShare(e);
@@ -173,7 +154,7 @@ public final class Quarantine implements Closeable {
     private boolean takeBack(String job, String name, boolean needsNote) throws IOException {
         String folder = CheckedFile.folderOf(name);
         String fileName = name.substring(folder.length());
-        Descriptor from;
+        ShareFolder from;
         try {
             from = jobs.openFolder(job + "/" + folder);
         } catch (NoSuchFileException _) {
@@ -183,10 +164,10 @@ public final class Quarantine implements Closeable {
             if (!from.has(fileName)) {
                 return false;
             }
-            try (Descriptor to = share.openFolder(folder)) {
+            try (ShareFolder to = share.openFolder(folder)) {
                 to.requireInPlace();
                 if (needsNote) {
-                    new FolderNote(to, jobs.status().uid()).requirePresent();
+                    new FolderNote(to, jobs.owner()).requirePresent();
                 }
                 from.moveWithoutReplacing(fileName, to);
                 to.sync();
@@ -205,7 +186,7 @@ public final class Quarantine implements Closeable {
         try (Quarantine quarantine = find(root).orElse(null)) {
             if (quarantine != null) {
                 for (String job : quarantine.listJobs()) {
-                    if (Files.isDirectory(FileNames.path(FileNames.text(quarantine.jobs.child(job)) + "/" + folder))) {
+                    if (quarantine.jobs.tree().exists(job + "/" + folder)) {
                         return true;
                     }
                 }
@@ -226,8 +207,8 @@ public final class Quarantine implements Closeable {
      *     can report that its list of files was lost
      */
     void removeOutdatedNote(String folder, MissingFiles missing, boolean evenIfEmpty) {
-        try (Descriptor opened = share.openFolder(folder)) {
-            var note = new FolderNote(opened, jobs.status().uid());
+        try (ShareFolder opened = share.openFolder(folder)) {
+            var note = new FolderNote(opened, jobs.owner());
             if (opened.has(ShareNames.NOTE) && (evenIfEmpty || !note.lacksHeading()) && !missing.anyIn(folder)) {
                 note.delete();
             }
@@ -238,31 +219,28 @@ public final class Quarantine implements Closeable {
 
     /** Removes the empty folders below a job's folder, each after the outdated note of its folder on the share. */
     void removeNotesAndEmptyFolders(String job, MissingFiles missing) throws IOException {
-        Path top = jobs.child(job);
-        Files.walkFileTree(top, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult postVisitDirectory(Path folder, @Nullable IOException failure) throws IOException {
-                removeOutdatedNote((FileNames.text(folder) + "/").substring(FileNames.text(top).length() + 1), missing,
-                        /* evenIfEmpty= */ true);
-                if (!folder.equals(top)) {
-                    deleteIfEmpty(folder);
-                }
-                return FileVisitResult.CONTINUE;
+        try (ShareFolder top = jobs.openFolder(job)) {
+            removeNotesAndEmptyFolders(top, "", missing);
+        }
+    }
+
+    /** The length of a key bounds the depth of the recursion. */
+    private void removeNotesAndEmptyFolders(ShareFolder folder, String relative, MissingFiles missing)
+            throws IOException {
+        List<String> subfolders = new ArrayList<>();
+        folder.tree().list("", name -> folder.stat(name).type() != FileStatus.FOLDER || subfolders.add(name));
+        for (String name : subfolders) {
+            try (ShareFolder below = folder.openFolder(name)) {
+                removeNotesAndEmptyFolders(below, relative + name + "/", missing);
             }
-        });
+            folder.deleteIfEmpty(name);
+        }
+        removeOutdatedNote(relative, missing, /* evenIfEmpty= */ true);
     }
 
     /** Removes the folder of a job that has ended. The quarantine stays, so that no user can take its name. */
     void removeJob(String job) throws IOException {
-        deleteIfEmpty(jobs.child(job));
-    }
-
-    static void deleteIfEmpty(Path folder) throws IOException {
-        try {
-            Files.deleteIfExists(folder);
-        } catch (DirectoryNotEmptyException _) {
-            // The job reports the files that could not return.
-        }
+        jobs.deleteIfEmpty(job);
     }
 
     @Override

@@ -1,9 +1,22 @@
 package io.spillway.transfer.free;
 
+import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.job.JobRefusedException;
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.line.timeout.FolderWatch;
+import io.spillway.transfer.ShareNames;
+import io.spillway.transfer.TransferException;
+import io.spillway.transfer.folder.AllowedFolders;
+import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.FileTree;
+import io.spillway.transfer.folder.LocalTree;
+import io.spillway.transfer.smb.SmbAddress;
+import io.spillway.transfer.smb.SmbTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,18 +26,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
-
-import io.spillway.cluster.api.alarm.AlarmBook;
-import io.spillway.cluster.api.alarm.AlarmKind;
-import io.spillway.cluster.api.job.JobRefusedException;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.line.timeout.FolderWatch;
-import io.spillway.transfer.ShareNames;
-import io.spillway.transfer.folder.AllowedFolders;
-import io.spillway.transfer.folder.FileNames;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +46,8 @@ public final class QuarantineWatch {
     /** The inode of each watched share when it last had entries, which tells it from a bare mount point. */
     private final Map<String, Long> inodes = new HashMap<>();
     private Set<String> watched = Set.of();
+    /** The SMB shares whose quarantines were last found in order. Each look at one takes a login. */
+    private final Set<String> settled = new HashSet<>();
 
     /** @param abandoned the jobs that are not open, and still have files in the quarantine */
     private record Observation(long shareInode, boolean empty, List<String> abandoned) {}
@@ -62,29 +69,56 @@ public final class QuarantineWatch {
                 .forEach(share -> alarms.clear(AlarmKind.SHARE_QUARANTINE.of(share)));
         watched = shares;
         inodes.keySet().retainAll(shares);
+        settled.retainAll(shares);
         // A job that ends during the check may leave files that the check skips, so this list is taken first.
         List<FreeJob> ended = jobs.list().stream()
                 .filter(job -> job.state().isOver() && job.progress().get(FreeProgress.Total.QUARANTINED).objects() > 0)
                 .toList();
         for (String share : shares) {
             try {
-                checkShare(share, ended);
-            } catch (IOException | UncheckedIOException | TimeoutException e) {
+                if (SmbAddress.isAddress(share)) {
+                    checkServer(share, ended);
+                } else {
+                    checkShare(share, ended);
+                }
+            } catch (IOException | TransferException | UncheckedIOException | TimeoutException e) {
                 LOG.debug("The quarantine of {} cannot be read, so its alarm stays as it is", share, e);
             }
+        }
+    }
+
+    /** Only a job that fails, or a restore, leaves files behind, and a restore starts a new watch. */
+    private void checkServer(String share, List<FreeJob> ended)
+            throws IOException, TransferException, JobRefusedException, ObjectStoreException {
+        Optional<NamespaceName> namespace = jobs.freed().list().stream().filter(row -> row.folder().equals(share))
+                .map(row -> row.bucket().namespace()).findFirst();
+        if (namespace.isEmpty() || (settled.contains(share)
+                && ended.stream().noneMatch(job -> job.request().folder().path().equals(share)))) {
+            return;
+        }
+        try (SmbTree tree = jobs.access().smb().open(namespace.get(), share)) {
+            List<String> abandoned = findAbandoned(tree);
+            report(share, new Observation(0, /* empty= */ false, abandoned), ended);
+            boolean _ = abandoned.isEmpty() ? settled.add(share) : settled.remove(share);
         }
     }
 
     private void checkShare(String share, List<FreeJob> ended)
             throws IOException, TimeoutException, JobRefusedException, ObjectStoreException {
         Path root = FileNames.path(share);
+        var tree = new LocalTree(root, Set.of());
         Observation seen = FolderWatch.of(root).shortTimeout().call(
-                () -> new Observation(AllowedFolders.inode(root), isEmpty(root), findAbandoned(root)),
+                () -> new Observation(AllowedFolders.inode(root), tree.isEmpty(""), findAbandoned(tree)),
                 IOException.class);
         if (seen.empty && !Long.valueOf(seen.shareInode).equals(inodes.get(share))) {
             throw new IOException("the share is empty, and may be unmounted");
         }
         inodes.put(share, seen.shareInode);
+        report(share, seen, ended);
+    }
+
+    private void report(String share, Observation seen, List<FreeJob> ended)
+            throws JobRefusedException, ObjectStoreException {
         if (seen.abandoned.isEmpty()) {
             alarms.clear(AlarmKind.SHARE_QUARANTINE.of(share));
         } else {
@@ -102,32 +136,32 @@ public final class QuarantineWatch {
         }
     }
 
-    private static boolean isEmpty(Path root) throws IOException {
-        try (Stream<Path> entries = Files.list(root)) {
-            return entries.findAny().isEmpty();
-        }
-    }
-
-    private List<String> findAbandoned(Path root) throws IOException {
-        List<Path> folders;
-        try (Stream<Path> entries = Files.walk(root.resolve(ShareNames.QUARANTINE), 1)) {
-            folders = entries.skip(1).filter(entry -> Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)).toList();
+    private List<String> findAbandoned(FileTree tree) throws IOException {
+        List<String> names = new ArrayList<>();
+        try {
+            if (tree.stat(ShareNames.QUARANTINE).type() == FileStatus.FOLDER) {
+                tree.list(ShareNames.QUARANTINE, names::add);
+            }
         } catch (NoSuchFileException _) {
             return List.of();
         }
         List<String> abandoned = new ArrayList<>();
-        for (Path folder : folders) {
-            String job = FileNames.name(folder);
-            if (!job.startsWith(".") && !jobs.isOpen(job) && holdsFiles(folder)) {
+        for (String job : names) {
+            String folder = ShareNames.QUARANTINE + "/" + job;
+            if (!job.startsWith(".") && !jobs.isOpen(job) && tree.stat(folder).type() == FileStatus.FOLDER
+                    && holdsFiles(tree, folder)) {
                 abandoned.add(job);
             }
         }
         return abandoned;
     }
 
-    private static boolean holdsFiles(Path folder) throws IOException {
-        try (Stream<Path> files = Files.find(folder, Integer.MAX_VALUE, (_, status) -> !status.isDirectory())) {
-            return files.findAny().isPresent();
-        }
+    private static boolean holdsFiles(FileTree tree, String folder) throws IOException {
+        var found = new AtomicBoolean();
+        tree.list(folder, name -> {
+            found.set(tree.stat(folder + "/" + name).type() != FileStatus.FOLDER || holdsFiles(tree, folder + "/" + name));
+            return !found.get();
+        });
+        return found.get();
     }
 }

@@ -10,10 +10,8 @@ import io.spillway.transfer.folder.FileAttributes;
 import io.spillway.transfer.folder.FileMetadata;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.free.FreeProgress.Phase;
+import io.spillway.transfer.smb.SmbAttributes;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -29,7 +27,7 @@ import java.util.stream.Collectors;
  *
  * @param tree the root of the share, or the job's folder in the quarantine
  */
-record SafetyCheck(FreeJob job, Share share, Descriptor tree, BatchReads reads, OffsiteCopies offsite,
+record SafetyCheck(FreeJob job, Share share, ShareFolder tree, BatchReads reads, OffsiteCopies offsite,
         InstantSource clock, Throttle throttle, Documents documents) {
     /** An operator who frees a share does not expect a rule to delete the last copy this soon. */
     static final Duration EXPIRY_HORIZON = Duration.ofDays(90);
@@ -44,7 +42,7 @@ record SafetyCheck(FreeJob job, Share share, Descriptor tree, BatchReads reads, 
         }
         boolean keepsArrivals = !isInQuarantine() && !job.request().idle().isZero() && offsite.selectsByTime();
         CheckedFile.safeByFolder(files).forEach((name, members) -> {
-            try (Descriptor folder = tree.openFolder(name)) {
+            try (ShareFolder folder = tree.openFolder(name)) {
                 if (folder.status().device() != tree.status().device()) {
                     members.forEach(file -> file.keepOnShare(Outcome.OTHER_FILE_SYSTEM, ""));
                 }
@@ -123,7 +121,7 @@ record SafetyCheck(FreeJob job, Share share, Descriptor tree, BatchReads reads, 
         });
     }
 
-    private void checkAttributes(CheckedFile file, Descriptor folder) {
+    private void checkAttributes(CheckedFile file, ShareFolder folder) {
         throttle.throwIfStopped();
         try {
             if (file.status().links() > 1) {
@@ -131,8 +129,11 @@ record SafetyCheck(FreeJob job, Share share, Descriptor tree, BatchReads reads, 
             } else if (file.status().size() != file.object().size()) {
                 file.keepOnShare(Outcome.CHANGED, "size");
             } else if (file.confirmUnused(folder, share)) {
-                FileAttributes.findUnkept(folder.child(file.fileName()), file.status(), file.object())
+                FileAttributes.findUnkept(folder.tree(), file.fileName(),  file.status(), file.object())
                         .ifPresent(attribute -> file.keepOnShare(Outcome.CHANGED, attribute));
+                if (SmbAttributes.isEncrypted(FileAttributes.storedIn(file.object()).orElse(FileAttributes.PLAIN).xattrs())) {
+                    file.keepOnShare(Outcome.FAILED, "the server encrypts it for its owner, which a put-back cannot");
+                }
                 if (share.isLocal()) {
                     share.service()
                             .findUnrestorable(file.status().uid(),
@@ -151,14 +152,13 @@ record SafetyCheck(FreeJob job, Share share, Descriptor tree, BatchReads reads, 
     }
 
     /** An archive or a copy brings its own times of modification and access, but no program can set the change time. */
-    private void checkArrival(CheckedFile file, Descriptor folder) {
+    private void checkArrival(CheckedFile file, ShareFolder folder) {
         Instant copied = file.object().version().writtenAt();
         Instant arrived = file.status().changed();
         try {
             if (arrived.isAfter(copied)) {
-                // A return from the quarantine changes it too. Java gives the modification time for a missing birth time.
-                Instant born = Files.readAttributes(folder.child(file.fileName()), BasicFileAttributes.class,
-                        LinkOption.NOFOLLOW_LINKS).creationTime().toInstant();
+                // A return from the quarantine changes it too. 
+                Instant born = folder.readBirthTime(file.fileName());
                 arrived = born.isAfter(file.status().modified()) ? born : copied;
             }
             if (arrived.isAfter(job.begun().minus(job.request().idle()))) {

@@ -1,20 +1,20 @@
 package io.spillway.transfer.free;
 
-import java.io.IOException;
-import java.time.Instant;
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.regex.Pattern;
-
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.verdict.ShareClaims;
 import io.spillway.transfer.Excludes;
 import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.TransferException.Refused;
 import io.spillway.transfer.folder.FileAttributes;
+import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.folder.ReadEvidence;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Gathers, during the walk of a plan, what speaks against freeing a share as a whole. */
 final class ShareExamination {
@@ -27,13 +27,17 @@ final class ShareExamination {
     private final ShareProbe probe = new ShareProbe();
 
     /** Fails at once for a share that no accepted loss makes safe. */
-    ShareExamination(FreeRequest request, Share share, Instant now) throws Refused {
+    ShareExamination(FreeRequest request, Share share, Instant now) throws IOException, Refused {
         this.request = request;
         this.share = share;
         this.reads = new ReadEvidence(now);
         if (share.isSmbMount() && !request.listOnly()) {
+            String address = io.spillway.transfer.survey.Share.findSmbAddress(share.address());
             throw new Refused("through an SMB mount, other users could read the quarantine, and owners and streams"
-                    + " would be lost; free the files through NFS or on the server itself");
+                    + " would be lost. Remove the mount from spillway bucket source list, complete the copies with: "
+                    + Shell.command("spillway", "bucket", "offload", address, request.bucketAndPrefix())
+                    + " --credentials FILE, and then run: "
+                    + Shell.command("spillway", "bucket", "free-source", address, request.bucketAndPrefix()));
         }
     }
 
@@ -59,7 +63,7 @@ final class ShareExamination {
                     + " each alternative");
         }
         Optional<String> noReads = share.isLocal()
-                ? io.spillway.transfer.survey.Share.of(share.root(), List.of(), Set.of()).findDisabledAccessTimes()
+                ? io.spillway.transfer.survey.Share.of(FileNames.path(share.address()), List.of(), Set.of()).findDisabledAccessTimes()
                 : reads.findDoubt();
         return Doubts.NONE.with(ShareClaims.EXCLUDES_MATCH, unmatched.stream().map(Shell::quote)
                 .reduce((some, next) -> some + ", " + next).map(patterns -> "nothing on the share matches --exclude "
@@ -76,7 +80,7 @@ final class ShareExamination {
      *
      * @throws Refused if the share cannot have a private quarantine
      */
-    Doubts probe(Doubts found, Descriptor root) throws IOException, Refused {
+    Doubts probe(Doubts found, ShareFolder root) throws IOException, Refused {
         boolean existed = root.has(ShareNames.QUARANTINE);
         try (Quarantine quarantine = Quarantine.create(root)) {
             List<String> lost = probe.findLosses(quarantine.folder());
@@ -88,7 +92,7 @@ final class ShareExamination {
                     + Posix.reason(e) + "); it needs write access to the share, and a few KiB of free space");
         } finally {
             if (!existed) {
-                Quarantine.deleteIfEmpty(root.child(ShareNames.QUARANTINE));
+                root.deleteIfEmpty(ShareNames.QUARANTINE);
             }
         }
     }

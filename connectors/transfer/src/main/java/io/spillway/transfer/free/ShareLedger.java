@@ -12,9 +12,10 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.transfer.bucket.VersionScan;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.FileTree;
+import io.spillway.transfer.smb.SmbAddress;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,6 +34,11 @@ import java.util.function.Predicate;
 public record ShareLedger(FreeJobs jobs, ContainerName bucket, String prefix, String address) {
     public boolean isKept() {
         return jobs.levels.current().isAtLeast(FormatLevel.V27);
+    }
+
+    /** Format 26 freed no share of this kind. */
+    boolean isOnSmb() {
+        return SmbAddress.isAddress(address);
     }
 
     public static Optional<LedgerEntry> entryOf(ObjectStat version) {
@@ -184,26 +190,29 @@ public record ShareLedger(FreeJobs jobs, ContainerName bucket, String prefix, St
     }
 
     /** Returns the test of whether a folder below this root still needs its note. */
-    public Quarantine.MissingFiles missingFiles(Path root) throws ObjectStoreException {
+    public Quarantine.MissingFiles missingFiles(FileTree tree) throws ObjectStoreException {
+        Quarantine.MissingFiles byNotes = isOnSmb()
+                ? _ -> true
+                : new Format26Notes(FileNames.path(address))::listsMissingFile;
         if (dependsOnNotes()) {
-            return new Format26Notes(root)::listsMissingFile;
+            return byNotes;
         }
         return folder -> {
             try {
-                return hasMissingFile(root, folder);
+                return hasMissingFile(tree, folder);
             } catch (ObjectStoreException.NoSuchContainer _) {
                 // The only list that is left is the note.
-                return new Format26Notes(root).listsMissingFile(folder);
+                return byNotes.anyIn(folder);
             } catch (ObjectStoreException e) {
                 throw new IOException("the ledger cannot be read", e);
             }
         };
     }
 
-    private boolean hasMissingFile(Path root, String folder) throws ObjectStoreException, IOException {
+    private boolean hasMissingFile(FileTree tree, String folder) throws ObjectStoreException, IOException {
         for (VersionScan scan = scanFolder(folder, ""); scan.hasNext();) {
             for (ObjectStat version : load(scan.nextPage().stream().map(List::getFirst).toList())) {
-                if (isLeaving(version) || !isBack(FileNames.path(FileNames.text(root) + "/" + nameOf(version)), version)) {
+                if (isLeaving(version) || !isBack(tree, version)) {
                     return true;
                 }
             }
@@ -212,9 +221,9 @@ public record ShareLedger(FreeJobs jobs, ContainerName bucket, String prefix, St
     }
 
     /** Another file of the same name does not count. */
-    private static boolean isBack(Path file, ObjectStat version) throws IOException {
+    private boolean isBack(FileTree tree, ObjectStat version) throws IOException {
         try {
-            FileStatus status = FileStatus.of(file);
+            FileStatus status = tree.stat(nameOf(version));
             return new FreedFile("", status.modified(), status.size()).hasCopyIn(version);
         } catch (NoSuchFileException _) {
             return false;

@@ -1,10 +1,18 @@
 package io.spillway.transfer.free;
 
+import io.spillway.transfer.folder.FileAcls;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.Posix;
+import io.spillway.transfer.folder.Xattrs;
+import io.spillway.transfer.smb.SmbAttributes.Loss;
+import io.spillway.transfer.smb.SmbTree;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -13,17 +21,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-import io.spillway.transfer.folder.FileAcls;
-import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.folder.Posix;
-import io.spillway.transfer.folder.Xattrs;
-
 /**
  * Tries on a file of its own whether a put-back could restore what the files of a plan have. A file server decides that
  * by rules which its clients cannot see.
  */
 final class ShareProbe {
     private static final int MAX_SAMPLES = 16;
+    /** Each user has a descriptor of their own, and a sample takes about 20 round trips. */
+    private static final int MAX_SMB_SAMPLES = 200;
     /** An even second, which every file system can store. */
     private static final Instant OLD_TIME = Instant.parse("2001-02-03T04:05:06Z");
 
@@ -31,6 +36,9 @@ final class ShareProbe {
     private final Set<Integer> groups = new TreeSet<>();
     private final Set<Integer> modes = new TreeSet<>();
     private final Map<String, String> xattrs = new TreeMap<>();
+
+    /** One set of attributes for each security descriptor and each combination of other attributes. */
+    private final Map<List<Object>, Map<String, String>> smbSamples = new HashMap<>();
 
     private interface Change {
         void apply(Path file) throws IOException;
@@ -41,6 +49,9 @@ final class ShareProbe {
         add(status.uid(), owners);
         add(status.gid(), groups);
         add(status.mode() & 0777, modes);
+        if (smbSamples.size() < MAX_SMB_SAMPLES && attributes.containsKey(FileAcls.SMB)) {
+            smbSamples.putIfAbsent(List.of(attributes.get(FileAcls.SMB), attributes.keySet()), attributes);
+        }
         if (xattrs.size() < MAX_SAMPLES) {
             attributes.forEach(xattrs::putIfAbsent);
         }
@@ -53,7 +64,20 @@ final class ShareProbe {
     }
 
     /** Names what a file in this folder does not keep. */
-    List<String> findLosses(Path folder) throws IOException {
+    List<String> findLosses(ShareFolder folder) throws IOException {
+        return switch (folder) {
+            case Descriptor local -> findLosses(local.handle());
+            case SmbFolder(SmbTree share, String path) -> {
+                Set<Loss> lost = EnumSet.noneOf(Loss.class);
+                for (Map<String, String> attributes : smbSamples.values()) {
+                    lost.addAll(share.writer().probe(path, attributes));
+                }
+                yield lost.stream().map(Loss::subject).toList();
+            }
+        };
+    }
+
+    private List<String> findLosses(Path folder) throws IOException {
         Set<String> lost = new LinkedHashSet<>();
         for (int uid : owners) {
             test(folder, file -> Posix.setOwner(file, uid, -1), status -> status.uid() == uid, "owners", lost);

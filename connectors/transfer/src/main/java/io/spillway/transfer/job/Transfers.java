@@ -24,6 +24,7 @@ import io.spillway.transfer.bucket.PacksAhead;
 import io.spillway.transfer.bucket.ReadBack;
 import io.spillway.transfer.bucket.Tiering;
 import io.spillway.transfer.export.FolderExport;
+import io.spillway.transfer.export.SmbPutBack;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.folder.FileTree;
 import io.spillway.transfer.folder.FolderImport;
@@ -77,6 +78,9 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
             case Route.FromFolder(Folder folder) ->
                 new FolderImport(request, openSource(request, folder), bucket, writer, forecast, throttle,
                         tiering.directTargets());
+            case Route.ToFolder(Folder folder) when folder.isOnSmb() ->
+                new SmbPutBack(request, smb.open(request.bucket().namespace(), folder.path()), bucket, throttle,
+                        freeJobs.openLedger(request.bucket(), request.prefix(), folder.path()), clock);
             case Route.ToFolder(Folder folder) ->
                 new FolderExport(request, request.putBackPath().orElse(""), folder,
                         request.putBackPath().isPresent() ? putBackDestinations() : destinations, bucket, throttle,
@@ -115,6 +119,9 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
     Survey survey(Transfer transfer) throws TransferException, ObjectStoreException {
         if (transfer instanceof FolderExport export) {
             return new Survey(export.check(), export.freeBytes(), 0);
+        }
+        if (transfer instanceof SmbPutBack putBack) {
+            return new Survey(putBack.check(), putBack.freeBytes(), 0);
         }
         Tiering.Capacity capacity = tiering.capacity();
         long headroom = FreeSpace.headroom(capacity);

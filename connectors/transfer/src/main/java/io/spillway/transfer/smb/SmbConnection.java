@@ -207,6 +207,8 @@ final class SmbConnection implements AutoCloseable {
             case STATUS_DIRECTORY_NOT_EMPTY -> new DirectoryNotEmptyException(file);
             case STATUS_SHARING_VIOLATION, STATUS_FILE_LOCK_CONFLICT -> new FileTree.InUseException(file);
             case STATUS_NOT_SUPPORTED, STATUS_NOT_IMPLEMENTED -> new UnsupportedException(file);
+            case STATUS_NOT_SAME_DEVICE ->
+ new FileSystemException(file, null, "it is on another file system of the server; free that folder on its own");
             case STATUS_DISK_FULL -> new FileSystemException(file, null, "No space left on the share");
             case STATUS_STOPPED_ON_SYMLINK -> new FileSystemException(file, null, "its path has a symbolic link");
             case STATUS_PATH_NOT_COVERED ->

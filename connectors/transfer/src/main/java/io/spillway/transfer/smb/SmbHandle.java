@@ -6,6 +6,7 @@ import com.hierynomus.msdtyp.AccessMask;
 import com.hierynomus.msdtyp.SecurityInformation;
 import com.hierynomus.mserref.NtStatus;
 import com.hierynomus.msfscc.FileInformationClass;
+import com.hierynomus.msfscc.FileSystemInformationClass;
 import com.hierynomus.mssmb2.SMB2CreateDisposition;
 import com.hierynomus.mssmb2.SMB2CreateOptions;
 import com.hierynomus.mssmb2.SMB2FileId;
@@ -15,6 +16,7 @@ import com.hierynomus.mssmb2.SMB2ShareAccess;
 import com.hierynomus.mssmb2.messages.SMB2Close;
 import com.hierynomus.mssmb2.messages.SMB2CreateRequest;
 import com.hierynomus.mssmb2.messages.SMB2CreateResponse;
+import com.hierynomus.mssmb2.messages.SMB2Flush;
 import com.hierynomus.mssmb2.messages.SMB2QueryDirectoryRequest;
 import com.hierynomus.mssmb2.messages.SMB2QueryDirectoryResponse;
 import com.hierynomus.mssmb2.messages.SMB2QueryInfoRequest;
@@ -24,7 +26,10 @@ import com.hierynomus.mssmb2.messages.SMB2ReadRequest;
 import com.hierynomus.mssmb2.messages.SMB2ReadResponse;
 import com.hierynomus.mssmb2.messages.SMB2SetInfoRequest;
 import com.hierynomus.mssmb2.messages.SMB2SetInfoRequest.SMB2InfoType;
+import com.hierynomus.mssmb2.messages.SMB2WriteRequest;
+import com.hierynomus.mssmb2.messages.SMB2WriteResponse;
 import com.hierynomus.smbj.common.SmbPath;
+import com.hierynomus.smbj.io.ArrayByteChunkProvider;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
 import java.io.ByteArrayOutputStream;
@@ -33,6 +38,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.FileSystemException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -53,8 +59,13 @@ final class SmbHandle implements Closeable {
             NtStatus.STATUS_NO_SUCH_FILE.getValue());
     private static final Set<Long> END_OF_FILE = Set.of(NtStatus.STATUS_END_OF_FILE.getValue());
     private static final Instant FILE_TIME_EPOCH = Instant.parse("1601-01-01T00:00:00Z");
-    private static final long TICKS_PER_SECOND = 10_000_000;
+    static final long TICKS_PER_SECOND = 10_000_000;
     private static final int NANOS_PER_TICK = 100;
+    /** This flag stands for the absence of all others. */
+    static final int FLAG_NORMAL = 0x80;
+    /** These are the flags read-only, hidden, system, archive, temporary and not indexed. */
+    static final int SETTABLE_FLAGS = 0x1 | 0x2 | 0x4 | 0x20 | 0x100 | 0x2000;
+    private static final int FLAG_READ_ONLY = 0x1;
     private static final int FLAG_FOLDER = 0x10;
     /** The contents of a reparse point or an offline file are elsewhere, and reading them could start a recall. */
     private static final int FLAGS_OF_LINKS = 0x400 | 0x1000;
@@ -108,6 +119,13 @@ final class SmbHandle implements Closeable {
     private static Instant toInstant(long ticks) {
         return FILE_TIME_EPOCH.plusSeconds(ticks / TICKS_PER_SECOND)
                 .plusNanos(ticks % TICKS_PER_SECOND * NANOS_PER_TICK);
+    }
+
+    static long toTicks(Instant time) {
+        Duration age = Duration.between(FILE_TIME_EPOCH, time);
+        // Zero and negative values have special meanings.
+        return Math.clamp(age.getSeconds(), 1, Long.MAX_VALUE / TICKS_PER_SECOND - 1) * TICKS_PER_SECOND
+                + age.getNano() / NANOS_PER_TICK;
     }
 
     static ByteBuffer wrap(byte[] bytes) {
@@ -192,6 +210,80 @@ final class SmbHandle implements Closeable {
     void setTimesAndFlags(long created, long accessed, long modified, long changed, int flags) throws IOException {
         set(FileInformationClass.FileBasicInformation, wrap(new byte[40]).putLong(created).putLong(accessed)
                 .putLong(modified).putLong(changed).putInt(flags));
+    }
+
+    private void setFlags(int flags) throws IOException {
+        setTimesAndFlags(0, 0, 0, 0, (flags & SETTABLE_FLAGS) == 0 ? FLAG_NORMAL : flags & SETTABLE_FLAGS);
+    }
+
+    /** Sets the ACL, and the owner and the group if the descriptor names them. */
+    void setSecurity(SecurityDescriptor security) throws IOException {
+        Set<SecurityInformation> parts = EnumSet.copyOf(OWNER_GROUP_AND_ACL);
+        parts.removeIf(part -> (part == SecurityInformation.OWNER_SECURITY_INFORMATION && security.owner().isEmpty())
+                || (part == SecurityInformation.GROUP_SECURITY_INFORMATION && security.group().isEmpty()));
+        connection.call(path, (dialect, session, tree) -> new SMB2SetInfoRequest(dialect, session, tree,
+                SMB2InfoType.SMB2_0_INFO_SECURITY, id, null, parts, security.toRequest()));
+    }
+
+    void setExtendedAttribute(String name, byte[] value) throws IOException {
+        byte[] bytes = FileNames.unescape(name);
+        set(FileInformationClass.FileFullEaInformation,
+                wrap(new byte[9 + bytes.length + value.length]).putInt(0).put((byte) 0).put((byte) bytes.length)
+                        .putShort((short) value.length).put(bytes).put((byte) 0).put(value));
+    }
+
+    void write(long offset, byte[] bytes, int length) throws IOException {
+        for (int done = 0; done < length;) {
+            var rest = new ArrayByteChunkProvider(bytes, done, Math.min(length - done, connection.blockBytes()),
+                    offset + done);
+            long written = ((SMB2WriteResponse) connection.call(path,
+                    (dialect, session, tree) -> new SMB2WriteRequest(dialect, id, session, tree, rest,
+                            connection.blockBytes())))
+                    .getBytesWritten();
+            if (written <= 0) {
+                throw new FileSystemException(path, null, "the server has written nothing");
+            }
+            done += (int) written;
+        }
+    }
+
+    void flush() throws IOException {
+        connection.call(path, (dialect, session, tree) -> new SMB2Flush(dialect, id, session, tree));
+    }
+
+    /**
+     * Renames the entry, unless the destination exists.
+     *
+     * @param flags those that it has, and keeps although a server sets the archive flag of each renamed file
+     */
+    void rename(String destination, int flags) throws IOException {
+        byte[] name = destination.getBytes(UTF_16LE);
+        set(FileInformationClass.FileRenameInformation,
+                wrap(new byte[Math.max(24, 20 + name.length)]).position(16).putInt(name.length).put(name));
+        try {
+            if ((flags & FLAG_FOLDER) == 0) {
+                setFlags(flags);
+            }
+        } catch (FileSystemException _) {
+            // The rename has succeeded, and a later comparison finds the flag.
+        }
+    }
+
+    void deleteOnClose() throws IOException {
+        int flags = readDetails().flags();
+        if ((flags & FLAG_READ_ONLY) != 0) {
+            setFlags(flags & ~FLAG_READ_ONLY);
+        }
+        set(FileInformationClass.FileDispositionInformation, wrap(new byte[]{1}));
+    }
+
+    /** Returns the space that this account may still use on the entry's file system. */
+    long readFreeBytes() throws IOException {
+        return parse(wrap(((SMB2QueryInfoResponse) connection.call(path,
+                (dialect, session, tree) -> new SMB2QueryInfoRequest(dialect, session, tree, id,
+                        SMB2QueryInfoType.SMB2_0_INFO_FILESYSTEM, null,
+                        FileSystemInformationClass.FileFsFullSizeInformation, null, null)))
+                .getOutputBuffer()), sizes -> sizes.getLong(8) * sizes.getInt(24) * sizes.getInt(28));
     }
 
     private ByteBuffer query(FileInformationClass what) throws IOException {

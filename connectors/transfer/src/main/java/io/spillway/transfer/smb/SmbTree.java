@@ -2,6 +2,7 @@ package io.spillway.transfer.smb;
 
 import com.hierynomus.msdtyp.AccessMask;
 import com.hierynomus.mssmb2.SMB2CreateDisposition;
+import com.hierynomus.mssmb2.SMB2CreateOptions;
 import com.hierynomus.mssmb2.SMB2ShareAccess;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.folder.FileStatus;
@@ -36,7 +37,8 @@ public final class SmbTree implements FileTree {
 
     private final SmbAddress address;
     private final SmbConnection connection;
-    /** The files that are being read. The parts of an upload read one file at once. */
+    private final SmbWriter writer;
+    /** The files that are being read. The parts of an upload, and hard links, read one file at once. */
     private final Map<String, Readers> readers = new ConcurrentHashMap<>();
 
     /** @param accessed the access time before the first of these readers, or zero until that one has opened the file */
@@ -46,7 +48,7 @@ public final class SmbTree implements FileTree {
     public record Examined(FileStatus status, long allocatedBytes) {}
 
     /** An open entry, and what the server said about it when it was opened. */
-    private record Opened(SmbHandle handle, SmbHandle.Details details) implements Closeable {
+    record Opened(SmbHandle handle, SmbHandle.Details details) implements Closeable {
         @Override
         public void close() throws IOException {
             handle.close();
@@ -56,6 +58,7 @@ public final class SmbTree implements FileTree {
     private SmbTree(SmbAddress address, SmbConnection connection) {
         this.address = address;
         this.connection = connection;
+        writer = new SmbWriter(this);
     }
 
     /** Logs in, and checks that the address names a folder. */
@@ -89,6 +92,20 @@ public final class SmbTree implements FileTree {
         return address;
     }
 
+    public SmbWriter writer() {
+        return writer;
+    }
+
+    SmbConnection connection() {
+        return connection;
+    }
+
+    /** Returns a folder of this tree as a tree, which shares the connection and so must not be closed. */
+    public SmbTree below(String folder) {
+        return new SmbTree(new SmbAddress(address.server(), address.port(), address.share(),
+                (address.path() + "/" + folder).replaceAll("^/|/$", "")), connection);
+    }
+
     @Override
     public void requireReachable() throws TransferException {
         Optional<String> failure = connection.findFailure();
@@ -98,7 +115,7 @@ public final class SmbTree implements FileTree {
         }
     }
 
-    private String pathOf(String name) throws IOException {
+    String pathOf(String name) throws IOException {
         List<String> segments = Stream.of((address.path() + "/" + name).split("/", -1))
                 .filter(segment -> !segment.isEmpty()).toList();
         if (!segments.stream().allMatch(SmbAddress::isLegalName)) {
@@ -107,9 +124,14 @@ public final class SmbTree implements FileTree {
         return String.join("\\", segments);
     }
 
+    Opened open(String name, Set<AccessMask> access, Set<SMB2ShareAccess> sharing) throws IOException {
+        return open(name, access, sharing, SMB2CreateDisposition.FILE_OPEN);
+    }
+
     /** Opens an entry, unless the server has followed a link in one of its folders, or has made up its name. */
-    private Opened open(String name, Set<AccessMask> access, Set<SMB2ShareAccess> sharing) throws IOException {
-        var handle = new SmbHandle(connection, pathOf(name), access, sharing, SMB2CreateDisposition.FILE_OPEN);
+    Opened open(String name, Set<AccessMask> access, Set<SMB2ShareAccess> sharing, SMB2CreateDisposition disposition,
+            SMB2CreateOptions... options) throws IOException {
+        var handle = new SmbHandle(connection, pathOf(name), access, sharing, disposition, options);
         try {
             SmbHandle.Details details = handle.readDetails();
             if (!isAt(handle.path(), details)) {
@@ -196,7 +218,8 @@ public final class SmbTree implements FileTree {
 
     @Override
     public SourceFile open(String name, FileStatus listed) throws IOException {
-        AtomicLong accessed = readers.merge(name, new Readers(1, new AtomicLong()),
+        String identity = listed.links() > 1 ? ":" + listed.inode() : name;
+        AtomicLong accessed = readers.merge(identity, new Readers(1, new AtomicLong()),
                 (others, _) -> new Readers(others.count + 1, others.accessed)).accessed;
         try {
             Opened opened = listed.type() == FileStatus.FILE
@@ -209,9 +232,9 @@ public final class SmbTree implements FileTree {
                 throw new SourceFile.Changed();
             }
             accessed.compareAndSet(0, opened.details.accessed());
-            return new Content(name, opened, listed.length(), accessed.get());
+            return new Content(identity, opened, listed.length(), accessed.get());
         } catch (IOException e) {
-            removeReader(name);
+            removeReader(identity);
             throw e;
         }
     }
@@ -224,13 +247,13 @@ public final class SmbTree implements FileTree {
         }
     }
 
-    private void removeReader(String name) {
-        readers.computeIfPresent(name, (_, all) -> all.count == 1 ? null : new Readers(all.count - 1, all.accessed));
+    private void removeReader(String identity) {
+        readers.computeIfPresent(identity, (_, all) -> all.count == 1 ? null : new Readers(all.count - 1, all.accessed));
     }
 
     /** The bytes of an open file. Closing it sets the access time back. */
     private final class Content extends SourceFile {
-        private final String name;
+        private final String identity;
         private final Opened opened;
         private final long size;
         private final long accessedBefore;
@@ -239,9 +262,9 @@ public final class SmbTree implements FileTree {
         private long offset;
         private boolean closed;
 
-        Content(String name, Opened opened, long size, long accessedBefore) {
+        Content(String identity, Opened opened, long size, long accessedBefore) {
             super(size);
-            this.name = name;
+            this.identity = identity;
             this.opened = opened;
             this.size = size;
             this.accessedBefore = accessedBefore;
@@ -287,7 +310,7 @@ public final class SmbTree implements FileTree {
             } catch (AccessDeniedException _) {
                 // An account that may only read leaves a trace, as on a mount.
             } finally {
-                removeReader(name);
+                removeReader(identity);
             }
         }
     }

@@ -79,7 +79,7 @@ final class ParallelWalk<S> {
     }
 
     /** An open folder, with the number of its unfinished tasks and subfolders. */
-    private record OpenFolder<S>(@Nullable OpenFolder<S> parent, String prefix, ShareFolder opened, S state,
+    private record OpenFolder<S>(@Nullable OpenFolder<S> parent, String prefix, SurveyFolder opened, S state,
             AtomicInteger pending) {}
 
     ParallelWalk(Share share, Visitor<S> visitor) {
@@ -105,9 +105,9 @@ final class ParallelWalk<S> {
      */
     S run(LongConsumer progress) throws IOException, InterruptedException {
         try {
-            ShareFolder opened = share.server().isPresent()
-                    ? new ShareFolder.Remote(share.server().get(), "")
-                    : new ShareFolder.Local(readers::get,
+            SurveyFolder opened = share.server().isPresent()
+                    ? new SurveyFolder.Remote(share.server().get(), "")
+                    : new SurveyFolder.Local(readers::get,
                             readers.get().open(FolderReader.NO_PARENT, FileNames.bytes(share.root())));
             var root = new OpenFolder<S>(null, "", opened, visitor.enterFolder(""), new AtomicInteger());
             submit(root, ".", () -> list(root));

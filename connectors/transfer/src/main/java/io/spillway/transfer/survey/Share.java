@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A tree to survey, with the facts of its mount.
@@ -33,9 +34,29 @@ public record Share(Path root, List<String> excludes, Set<Path> ownFolders, Stri
 
     public static Share of(Path folder, List<String> excludes, Set<Path> ownFolders) throws IOException {
         Path root = folder.toRealPath();
-        List<String> mount = findMount(FileNames.text(root),
-                FileNames.escape(Files.readAllBytes(Path.of("/proc/self/mounts"))));
+        List<String> mount = findMount(FileNames.text(root), readMounts());
         return new Share(root, excludes, ownFolders, mount.get(2), List.of(mount.get(3).split(",", -1)));
+    }
+
+    private static String readMounts() throws IOException {
+        return FileNames.escape(Files.readAllBytes(Path.of("/proc/self/mounts")));
+    }
+
+    /** Returns the {@code smb://} address of a folder that the kernel has mounted over SMB. */
+    public static String findSmbAddress(String folder) throws IOException {
+        return findSmbAddress(folder, readMounts());
+    }
+
+    static String findSmbAddress(String folder, String mounts) {
+        List<String> mount = findMount(folder, mounts).stream()
+                .map(field -> field.replace("\\040", " ").replace("\\011", "\t").replace("\\134", "\\")).toList();
+        String[] source = mount.get(0).replace('\\', '/').replaceAll("^/+|/+$", "").split("/", 2);
+        if (source.length < 2 || !mount.get(2).matches("cifs|smb.*")) {
+            return "smb://SERVER/SHARE";
+        }
+        String port = Stream.of(mount.get(3).split(",")).filter(option -> option.startsWith("port=")).findFirst()
+                .map(option -> option.replace("port=", ":")).orElse("");
+        return "smb://" + source[0] + port + "/" + source[1] + folder.substring(mount.get(1).length());
     }
 
     /** Returns the share in the notation of the command line. */

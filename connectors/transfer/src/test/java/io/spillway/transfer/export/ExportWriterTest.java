@@ -19,6 +19,7 @@ import io.spillway.line.pace.Ticker;
 import io.spillway.transfer.folder.FileMetadata;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.Libc;
+import io.spillway.transfer.folder.LocalTree;
 import io.spillway.transfer.free.ShareLedger;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -179,7 +180,7 @@ class ExportWriterTest {
 
     @Test
     void aPutBackKeepsEvenAnOlderFileThatAppearsDuringABatch() throws Exception {
-        putBack = Optional.of(new PutBack(new ShareLedger(null, null, "", root.toString()), InstantSource.system()));
+        putBack = Optional.of(new PutBack(new ShareLedger(null, null, "", root.toString()), new LocalTree(root, Set.of()), InstantSource.system()));
         try (ExportWriter writer = open()) {
             write(writer, "a");
             Files.setLastModifiedTime(Files.writeString(root.resolve("a"), "theirs"), FileTime.fromMillis(0));

@@ -1,16 +1,7 @@
 package io.spillway.transfer.folder;
 
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Instant;
-import java.util.Base64;
-import java.util.HexFormat;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -21,13 +12,22 @@ import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.Tags;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class FileAttributesTest {
     private static final ObjectKey KEY = new ObjectKey("a");
@@ -99,12 +99,12 @@ class FileAttributesTest {
         Path moved = Files.move(file, share.resolve("moved"));
         FileStatus status = FileStatus.of(moved);
 
-        assertThat(FileAttributes.findUnkept(moved, status, object)).isEmpty();
-        assertThat(FileAttributes.findUnkept(moved, status, importFile(status, attributes, new ObjectKey("copy"))))
+        assertThat(FileAttributes.findUnkept(new LocalTree(moved, Set.of()), "", status, object)).isEmpty();
+        assertThat(FileAttributes.findUnkept(new LocalTree(moved, Set.of()), "", status, importFile(status, attributes, new ObjectKey("copy"))))
                 .contains("mode");
         Files.createLink(file, moved);
-        assertThat(FileAttributes.findUnkept(moved, FileStatus.of(moved), object)).contains("hard links");
+        assertThat(FileAttributes.findUnkept(new LocalTree(moved, Set.of()), "", FileStatus.of(moved), object)).contains("hard links");
         Files.setAttribute(moved, "user:colour", new byte[1]);
-        assertThat(FileAttributes.findUnkept(moved, status, object)).contains("extended attributes");
+        assertThat(FileAttributes.findUnkept(new LocalTree(moved, Set.of()), "", status, object)).contains("extended attributes");
     }
 }

@@ -1,16 +1,16 @@
 package io.spillway.transfer.free;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.stream.Stream;
-
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 class DocumentsTest {
     @TempDir
@@ -27,7 +27,7 @@ class DocumentsTest {
     void aPartOfADocumentStays(String name, String others) throws IOException {
         create(name, others);
 
-        assertThat(new Documents(root).findDocumentOf(name)).isPresent();
+        assertThat(new Documents(Share.at(root, Set.of())).findDocumentOf(name)).isPresent();
     }
 
     @ParameterizedTest
@@ -36,18 +36,18 @@ class DocumentsTest {
     void anyOtherFileMayLeave(String name, String others) throws IOException {
         create(name, others);
 
-        assertThat(new Documents(root).findDocumentOf(name)).isEmpty();
+        assertThat(new Documents(Share.at(root, Set.of())).findDocumentOf(name)).isEmpty();
     }
 
     @Test
     void theVerdictOnAFolderEndsWithIt() throws IOException {
         create("a/b/.git/HEAD", "a/b/c/d a/bc/d a/z");
-        var documents = new Documents(root);
+        var documents = new Documents(Share.at(root, Set.of()));
 
         assertThat(
                 Stream.of("a/b/c/d", "a/bc/d", "a/z", "a/b/e").map(name -> documents.findDocumentOf(name).orElse("")))
                 .containsExactly("a/b/ is a Git working tree", "", "", "a/b/ is a Git working tree");
-        assertThat(new Documents(root.resolve("a/b/.git/objects")).findDocumentOf("x")).contains("inside .git");
+        assertThat(new Documents(Share.at(Files.createDirectories(root.resolve("a/b/.git/objects")), Set.of())).findDocumentOf("x")).contains("inside .git");
         assertThat(documents.findDocumentOf("n".repeat(250) + ".html")).as("its partner's name is too long").isEmpty();
     }
 

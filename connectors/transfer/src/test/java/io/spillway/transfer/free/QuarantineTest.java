@@ -62,7 +62,7 @@ class QuarantineTest {
         outside = Files.createDirectory(root.resolveSibling("outside"));
         file = new CheckedFile("a/file",
                 FileStatus.of(Files.writeString(Files.createDirectories(root.resolve("a")).resolve("file"), "old")));
-        share = Share.at(root);
+        share = Share.at(root, Set.of());
         notes = new Format26Notes(root);
         job = new FreeJob("job",
                 new FreeRequest(new TransferRequest.Folder(root.toString(), AllowedFolders.inode(root), false),
@@ -128,7 +128,7 @@ class QuarantineTest {
     @Test
     void aFileThatIsOnlyMappedForWritingIsNotDeleted() throws IOException {
         Path moved = moveIn();
-        try (Arena mapping = Arena.ofConfined(); Descriptor own = quarantine.openJob("job")) {
+        try (Arena mapping = Arena.ofConfined(); ShareFolder own = quarantine.openJob("job")) {
             try (var channel = FileChannel.open(moved, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
                 channel.map(FileChannel.MapMode.READ_WRITE, 0, 3, mapping);
             }
@@ -271,7 +271,7 @@ class QuarantineTest {
     void filesWithoutAnOpenJobHaveAnAlarmUntilTheyLeave() throws Exception {
         var state = new StateStore.InMemoryStateStore();
         var granted = new AllowedFolders("free.folders", () -> List.of(root), List::of);
-        var jobs = new FreeJobs(null, null, null, null, null, new FreeAccess(granted, granted), null, new FreedSpace(state),
+        var jobs = new FreeJobs(null, null, null, null, null, new FreeAccess(granted, granted, null), null, new FreedSpace(state),
                 new JobRunner.Host(state, () -> true, Clock.systemUTC()), null);
         var alarms = new AlarmBook(Clock.systemUTC());
         var watch = new QuarantineWatch(jobs, alarms);
@@ -307,7 +307,7 @@ class QuarantineTest {
     void theAlarmEndsWhenTheShareIsEmptied() throws Exception {
         var state = new StateStore.InMemoryStateStore();
         var granted = new AllowedFolders("free.folders", () -> List.of(root), List::of);
-        var jobs = new FreeJobs(null, null, null, null, null, new FreeAccess(granted, granted), null, new FreedSpace(state),
+        var jobs = new FreeJobs(null, null, null, null, null, new FreeAccess(granted, granted, null), null, new FreedSpace(state),
                 new JobRunner.Host(state, () -> true, Clock.systemUTC()), null);
         var alarms = new AlarmBook(Clock.systemUTC());
         var watch = new QuarantineWatch(jobs, alarms);
@@ -364,13 +364,13 @@ class QuarantineTest {
     @ValueSource(strings = {"cifs", "smb3"})
     void aKernelMountOfSmbIsNotFreed(String type) {
         assertThatThrownBy(
-                () -> new ShareExamination(job.request(), new Share(root, type, share.service()), Instant.EPOCH))
+                () -> new ShareExamination(job.request(), new Share(share.address(), share.tree(), type, share.service()), Instant.EPOCH))
                 .hasMessageContaining("SMB mount");
     }
 
     @Test
     void aServerThatShowsNoReadsIsDoubtedIfThePolicyDependsOnThem() throws Exception {
-        var examination = new ShareExamination(job.request(), new Share(root, "nfs4", share.service()), Instant.now());
+        var examination = new ShareExamination(job.request(), new Share(share.address(), share.tree(), "nfs4", share.service()), Instant.now());
         file.keepOnShare(Outcome.NOT_OFFLOADED, "");
         examination.add(List.of(file));
 

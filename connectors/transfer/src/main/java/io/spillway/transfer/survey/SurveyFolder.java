@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** An open folder of a survey. One thread lists it, and many examine its entries. */
-interface ShareFolder extends Closeable {
+interface SurveyFolder extends Closeable {
     interface Page {
         /** Returns whether the listing should continue. */
         boolean accept(List<byte[]> names);
@@ -22,10 +22,10 @@ interface ShareFolder extends Closeable {
     /** @param name the entry's path below the share */
     Entry examine(byte[] segment, String name) throws IOException;
 
-    ShareFolder enter(byte[] segment, String prefix) throws IOException;
+    SurveyFolder enter(byte[] segment, String prefix) throws IOException;
 
     /** A folder of this machine, used through its descriptor. */
-    record Local(Supplier<FolderReader> readers, int descriptor) implements ShareFolder {
+    record Local(Supplier<FolderReader> readers, int descriptor) implements SurveyFolder {
         @Override
         public void list(Page page) throws IOException {
             List<byte[]> names = readers.get().readNames(descriptor);
@@ -40,7 +40,7 @@ interface ShareFolder extends Closeable {
         }
 
         @Override
-        public ShareFolder enter(byte[] segment, String prefix) throws IOException {
+        public SurveyFolder enter(byte[] segment, String prefix) throws IOException {
             return new Local(readers, readers.get().open(descriptor, segment));
         }
 
@@ -51,7 +51,7 @@ interface ShareFolder extends Closeable {
     }
 
     /** A folder on an SMB server. */
-    record Remote(SmbTree tree, String prefix) implements ShareFolder {
+    record Remote(SmbTree tree, String prefix) implements SurveyFolder {
         /** Each name takes several round trips, so even a small folder is shared among the threads. */
         private static final int PAGE_NAMES = 32;
 
@@ -77,7 +77,7 @@ interface ShareFolder extends Closeable {
         }
 
         @Override
-        public ShareFolder enter(byte[] segment, String below) {
+        public SurveyFolder enter(byte[] segment, String below) {
             return new Remote(tree, below);
         }
 
