@@ -1,12 +1,14 @@
 package io.spillway.appliance.free;
 
 import io.micronaut.http.HttpResponse;
+import io.micronaut.http.HttpStatus;
 import io.micronaut.http.annotation.Body;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Error;
 import io.micronaut.http.annotation.Get;
 import io.micronaut.http.annotation.Post;
 import io.micronaut.http.annotation.QueryValue;
+import io.micronaut.http.annotation.Status;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
@@ -15,9 +17,11 @@ import io.spillway.admin.free.LedgerAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.admin.RequestNamespace;
 import io.spillway.appliance.credentials.AdminKeys.Role;
+import io.spillway.appliance.selfservice.NoteLinks;
 import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.object.Ledger;
 import io.spillway.cluster.api.object.LedgerEntry;
 import io.spillway.cluster.api.object.ObjectReader.VersionListing;
@@ -39,10 +43,12 @@ class LedgerController {
     private static final int MAX_LISTINGS = 50;
 
     private final ClusterNode cluster;
+    private final NoteLinks links;
 
     private record Page(List<VersionListing.Version> versions, @Nullable String next) {}
 
-    LedgerController(ClusterNode cluster) {
+    LedgerController(ClusterNode cluster, NoteLinks links) {
+        this.links = links;
         this.cluster = cluster;
     }
 
@@ -81,6 +87,24 @@ class LedgerController {
     @Serdeable
     record WantedDeletable(@Nullable String bucket, @Nullable String path, @Nullable String after,
             @Nullable List<String> accept) {}
+
+    /** Revokes the self-service links that the notes of a bucket have now, or those of one folder and its subfolders. */
+    @Post("/revocations")
+    @Needs(Role.OPERATOR)
+    @Status(HttpStatus.NO_CONTENT)
+    void revokeNoteLinks(@Body WantedRevocation wanted) throws Refused, ObjectStoreException {
+        ContainerName bucket = TransferRequests.parseBucket(RequestNamespace.current(), wanted.bucket);
+        String path = TransferRequests.validatePrefix(wanted.path);
+        String folder = path.isEmpty() || path.endsWith("/") ? path : path + "/";
+        if (!folder.isEmpty() && VersionScan.below(cluster.store(), bucket, folder, "", _ -> true).isEmpty()) {
+            throw new Refused("the bucket has no folder " + Shell.quote(path) + "; give it as its keys begin");
+        }
+        links.revoke(bucket, folder);
+    }
+
+    /** @param path the folder, as the keys of its files begin */
+    @Serdeable
+    record WantedRevocation(@Nullable String bucket, @Nullable String path) {}
 
     private Page scan(ContainerName bucket, @Nullable String givenPath, @Nullable String after)
             throws Refused, ObjectStoreException {

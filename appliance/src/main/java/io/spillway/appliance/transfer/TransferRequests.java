@@ -251,6 +251,18 @@ public final class TransferRequests {
 
     public TransferJob plan(NamespaceName namespace, WantedPutBack wanted)
             throws Refused, JobRefusedException, ObjectStoreException {
+        return plan(namespace, wanted, Set.of());
+    }
+
+    /** Plans the put-back of one freed file, or of those of one folder, for a user who has the folder's link. */
+    public TransferJob planForLink(ContainerName bucket, String prefix, String share, String path)
+            throws Refused, JobRefusedException, ObjectStoreException {
+        return plan(bucket.namespace(), new WantedPutBack(bucket.localName(), prefix, share, path, null, null, null, null, null),
+                Set.of(Option.ONE_FOLDER));
+    }
+
+    private TransferJob plan(NamespaceName namespace, WantedPutBack wanted, Set<Option> given)
+            throws Refused, JobRefusedException, ObjectStoreException {
         directory.levels().require(FormatLevel.V26, "put-back");
         ContainerName bucket = parseBucket(namespace, wanted.bucket());
         AccountName account = directory.findContainer(bucket)
@@ -264,6 +276,7 @@ public final class TransferRequests {
         boolean hasLedger = directory.levels().current().isAtLeast(FormatLevel.V27);
         Set<Option> options = EnumSet.of(Option.ELSEWHERE, Option.ALL_FILES);
         options.removeIf(option -> !hasLedger || !isSet(option == Option.ELSEWHERE ? wanted.elsewhere() : wanted.all()));
+        options.addAll(given);
         // The ledger says where each freed file came from, but knows nothing of other files.
         if (!isSet(wanted.elsewhere()) && (!hasLedger || isSet(wanted.all()))) {
             RecordedShares.of(bucket, jobs, freeJobs).requireShare(route.folder().path(),

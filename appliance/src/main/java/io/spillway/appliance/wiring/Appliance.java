@@ -93,7 +93,7 @@ public final class Appliance implements AutoCloseable {
             TransferRequests.class, TransferActivity.class,
             SiteHistory.class, Statistics.class, Invoker.class);
     private static final List<Class<?>> LISTENER_BEANS = List.of(S3Gateway.class, SwiftFactory.SwiftPort.class,
-            AdminServer.ConnectionRules.class,
+            SelfServiceFactory.Listener.class, AdminServer.ConnectionRules.class,
             AdminServer.class);
 
     private final ShutdownStack shutdown;

@@ -38,6 +38,7 @@ import io.spillway.transfer.folder.FolderList;
 import io.spillway.transfer.free.FreeAccess;
 import io.spillway.transfer.free.FreeJobs;
 import io.spillway.transfer.free.FreedSpace;
+import io.spillway.transfer.free.NoteAdvice;
 import io.spillway.transfer.free.SafeLists;
 import io.spillway.transfer.job.JobStore;
 import io.spillway.transfer.job.TransferJobs;
@@ -110,7 +111,7 @@ final class TransferFactory {
 
     @Singleton
     FreeJobs freeJobs(Tiering tiering, TieringEngine engine, Rehearsals rehearsals, TargetProviders providers,
-            TargetRecords targets, SmbShares smb, BeanProvider<RecoveryTestJobs> tests) {
+            TargetRecords targets, SmbShares smb, BeanProvider<RecoveryTestJobs> tests, NoteAdvice advice) {
         var recovery = new RecoveryProof(rehearsals, tests::get, cluster.directory().levels());
         Supplier<List<Path>> own = () -> providers.ownFolders(targets);
         var access = new FreeAccess(
@@ -118,7 +119,7 @@ final class TransferFactory {
                 allowedFolders(TransferConfiguration.FREE_FOLDERS, List.of(), own), smb);
         StateStore state = cluster.directory().stateStore();
         return shutdown.add("free-source jobs", new FreeJobs(cluster.store(), cluster.batchReads(), cluster.ledger(),
-                cluster.directory().levels(),
+                cluster.directory().levels(), advice,
                 bucket -> new EngineOffsiteCopies(bucket, cluster.directory(), cluster.store(), engine, tiering, recovery),
                 access,
                 new SafeLists(configuration.node().data().resolve("safe-lists")), new FreedSpace(state),

@@ -29,7 +29,7 @@ final class VerdictScenes {
             bucket quota, bucket usage, bucket access explain, bucket mount
             bucket source list, bucket source remove, bucket source unschedule
             bucket history activity, bucket history dismiss, bucket history list, bucket history purge
-            bucket later-writes list, bucket ledger list, backup report
+            bucket later-writes list, bucket ledger list, bucket ledger revoke-links, backup report
             object explain, object search, object link create, object link list, object link revoke
             object expired allow, object expired list
             function dead-letters, function delete, function deploy, function list, function logs, function quota

@@ -66,7 +66,9 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
         /** A put-back also writes the missing files that the ledger lacks or doubts. From format level 27. */
         ALL_FILES,
         /** A put-back also writes the files that were freed from another place. From format level 27. */
-        ELSEWHERE
+        ELSEWHERE,
+        /** A put-back for a user's link, which leaves out subfolders and doubtful files. From format level 27. */
+        ONE_FOLDER
     }
 
     /**

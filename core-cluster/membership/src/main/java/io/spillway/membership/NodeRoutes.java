@@ -1,5 +1,14 @@
 package io.spillway.membership;
 
+import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.schedule.Peers;
+import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
+import io.spillway.cluster.directory.topology.GroupMap;
+import io.spillway.cluster.link.NodeAddress;
+import io.spillway.cluster.link.NodeCall;
+import io.spillway.cluster.link.NodeClient;
+import io.spillway.cluster.link.RefusedCall;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -15,16 +24,6 @@ import java.util.concurrent.FutureTask;
 import java.util.function.UnaryOperator;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
-
-import io.spillway.cluster.api.name.NodeId;
-import io.spillway.cluster.api.schedule.Peers;
-import io.spillway.cluster.directory.engine.GroupMember;
-import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
-import io.spillway.cluster.directory.topology.GroupMap;
-import io.spillway.cluster.link.NodeAddress;
-import io.spillway.cluster.link.NodeCall;
-import io.spillway.cluster.link.NodeClient;
-import io.spillway.cluster.link.RefusedCall;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,6 +69,14 @@ public final class NodeRoutes {
                 .findFirst()
                 .orElseThrow(() -> new IOException("node " + node + " has left the cluster"));
         return membership.client(address).call("POST", route, request, timeout);
+    }
+
+    /** Calls a route on the leader at most once, which is this node's own handler if it leads. */
+    public byte[] callLeader(String route, byte[] request, Duration timeout) throws IOException {
+        return membership.cluster().member().isLeader()
+                ? Objects.requireNonNull(handlers.get(route)).apply(request)
+                : leaderClient().orElseThrow(() -> new IOException("the cluster has no leader now"))
+                        .callAtMostOnce(route, request, timeout);
     }
 
     /** Ends the call before its timeout if the node falls silent. */

@@ -1,6 +1,7 @@
 package io.spillway.dashboard.offload;
 
 import gg.jte.generated.precompiled.offload.JtefreeJobGenerated;
+import gg.jte.generated.precompiled.offload.JteledgerGenerated;
 import gg.jte.generated.precompiled.offload.JteoffloadGenerated;
 import gg.jte.generated.precompiled.offload.JtesurveyGenerated;
 import io.micronaut.http.HttpRequest;
@@ -27,8 +28,10 @@ import io.spillway.admin.call.SurveyCalls;
 import io.spillway.admin.call.TargetCalls;
 import io.spillway.admin.call.TransferCalls;
 import io.spillway.admin.free.FreeJobAnswer;
+import io.spillway.admin.free.LedgerAnswer;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.api.verdict.ShareClaims;
 import io.spillway.dashboard.PageAccess;
 import io.spillway.dashboard.Visit;
 import io.spillway.dashboard.offload.OffloadView.Step;
@@ -36,6 +39,7 @@ import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -124,12 +128,49 @@ public class OffloadPages {
         return Visit.reloadPage();
     }
 
+    @Get("/ledger")
+    HttpResponse<String> showLedger(HttpRequest<?> request, @QueryValue String bucket, @Nullable @QueryValue String path,
+            @Nullable @QueryValue String after) throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.currentVisit(request);
+        String scope = Objects.requireNonNullElse(path, "");
+        LedgerAnswer ledger = visit.call(FreeCalls.ledger(selectEntries(bucket, scope, after)));
+        return Visit.renderHtml(out -> JteledgerGenerated.render(out, null, visit, bucket, scope, ledger));
+    }
+
+    @Post("/ledger/deletable")
+    HttpResponse<String> allowDeletion(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        String after = null;
+        do {
+            Map<String, Object> fields = selectEntries(form.getOrDefault("bucket", ""), form.getOrDefault("path", ""), after);
+            fields.put("accept", List.of(ShareClaims.FREED_FILES));
+            after = PageAccess.currentVisit(request).call(FreeCalls.allowDeletion(fields)).next();
+        } while (after != null);
+        return Visit.reloadPage();
+    }
+
+    @Post("/ledger/revocations")
+    HttpResponse<String> revokeLinks(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        PageAccess.currentVisit(request).execute(
+                FreeCalls.revokeLinks(selectEntries(form.getOrDefault("bucket", ""), form.getOrDefault("path", ""), null)));
+        return Visit.renderHtml(out -> out.writeContent("<p class=\"notice\">The links are revoked.</p>"));
+    }
+
+    private static Map<String, Object> selectEntries(String bucket, String path, @Nullable String after) {
+        Map<String, Object> fields = new HashMap<>(
+                Map.of("bucket", bucket, "path", path, "after", Objects.requireNonNullElse(after, "")));
+        fields.values().removeIf(""::equals);
+        return fields;
+    }
+
     @Post("/put-backs")
     HttpResponse<String> planPutBack(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
         Visit visit = PageAccess.currentVisit(request);
         // A file's name may begin or end with a space.
         Map<String, Object> fields = new HashMap<>(Map.of("path", form.getOrDefault("path", "")));
+        fields.put("all", form.containsKey("all"));
         addSelectedShare(visit, form, fields);
         return Visit.redirectTo("/transfers/" + visit.call(TransferCalls.planPutBack(fields)).transfer());
     }

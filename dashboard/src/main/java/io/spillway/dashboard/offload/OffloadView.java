@@ -1,10 +1,5 @@
 package io.spillway.dashboard.offload;
 
-import java.math.BigDecimal;
-import java.util.List;
-import java.util.Locale;
-import java.util.stream.Stream;
-
 import io.spillway.admin.AllowedFoldersAnswer;
 import io.spillway.admin.OffloadedShareAnswer;
 import io.spillway.admin.SurveyAnswer;
@@ -13,6 +8,12 @@ import io.spillway.admin.WorkState;
 import io.spillway.admin.free.FreeJobAnswer;
 import io.spillway.admin.free.SavingAnswer;
 import io.spillway.dashboard.Words;
+import java.math.BigDecimal;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
 
 /** What the Offload page shows. All lists of jobs are newest first, and only operators get the surveys. */
 public record OffloadView(Step step, SavingAnswer saving, AllowedFoldersAnswer allowed, List<String> targets,
@@ -84,5 +85,9 @@ public record OffloadView(Step step, SavingAnswer saving, AllowedFoldersAnswer a
     public static String barWidth(long bytes, List<SurveyAnswer.Group> groups) {
         long largest = groups.stream().mapToLong(SurveyAnswer.Group::bytes).max().orElse(0);
         return String.format(Locale.ROOT, "%.1f%%", 100.0 * bytes / Math.max(1, largest));
+    }
+
+    public static String encode(String queryValue) {
+        return URLEncoder.encode(queryValue, StandardCharsets.UTF_8);
     }
 }

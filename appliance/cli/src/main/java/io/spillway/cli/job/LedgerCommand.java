@@ -63,6 +63,18 @@ public final class LedgerCommand extends ConsoleCommand {
         return ExitCode.DONE;
     }
 
+    @Command(name = "revoke-links", description = {"Revokes the self-service links in the notes of a folder and its subfolders.",
+            "A folder gets a new link when more of its files are freed."},
+            footer = {"%nExample:", "  spillway bucket ledger revoke-links archive/personnel"})
+    int revokeLinks(@Parameters(paramLabel = "BUCKET[/PATH]", description = "The bucket, or one folder in it.") String scope,
+            @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
+        try (AdminClient client = appliance.connect()) {
+            client.execute(FreeCalls.revokeLinks(toFields(scope)));
+        }
+        answer.print(AdminClient.write(Map.of("revoked", scope)), () -> "The links are revoked.\n");
+        return ExitCode.DONE;
+    }
+
     private static Map<String, Object> toFields(String scope) {
         String[] parts = scope.replaceFirst("^s3://", "").split("/", 2);
         Map<String, Object> fields = new HashMap<>(Map.of("bucket", parts[0]));

@@ -41,6 +41,10 @@ public final class FreeCalls {
         return Call.post(LedgerAnswer.class, "/v1/ledger/deletable").with(fields);
     }
 
+    public static Call<Void> revokeLinks(Map<String, ?> fields) {
+        return Call.post(Void.class, "/v1/ledger/revocations").with(fields);
+    }
+
     public static Call<FreedSpaceAnswer[]> freedSpace() {
         return Call.get(FreedSpaceAnswer[].class, "/v1/freed-space");
     }

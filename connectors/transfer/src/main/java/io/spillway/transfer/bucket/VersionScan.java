@@ -89,6 +89,16 @@ public final class VersionScan {
         return whole;
     }
 
+    /** Reads on until it knows whether a wanted version is left. */
+    public boolean isEmpty() throws ObjectStoreException {
+        while (hasNext()) {
+            if (!nextPage().isEmpty()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Returns the key behind which another scan would continue this one. */
     public String position() {
         return position;

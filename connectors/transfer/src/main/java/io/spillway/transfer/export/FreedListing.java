@@ -47,10 +47,12 @@ final class FreedListing {
         this.request = request;
         this.path = request.putBackPath().orElseThrow();
         this.isCreatedFolder = isCreatedFolder;
+        String folder = path.isEmpty() ? "" : path + "/";
+        boolean oneFolder = request.has(Option.ONE_FOLDER);
         if (!path.isEmpty() && after.isEmpty()) {
-            scans.add(ledger.scanFile(path, this::isWanted));
+            scans.add(ledger.scanFile(path, oneFolder ? ledger::isSurelyFreed : this::isWanted));
         }
-        scans.add(ledger.scanBelow(path.isEmpty() ? "" : path + "/", after, this::isWanted));
+        scans.add(oneFolder ? ledger.scanFolder(folder, after) : ledger.scanBelow(folder, after, this::isWanted));
     }
 
     /** Without a ledger, any missing file may have been freed. */

@@ -29,13 +29,13 @@ record FolderNote(ShareFolder folder, String owner) {
             """;
     
 
-    void append(FreeRequest request, String relative, List<CheckedFile> files, Instant now) throws IOException {
+    void append(FreeRequest request, String relative, List<CheckedFile> files, Instant now, String advice) throws IOException {
         String command = Shell.command("spillway", "bucket", "put-back", request.bucketAndPrefix(),
                 request.folder().path())
                 + (relative.isEmpty() ? "" : " " + Shell.quote((relative.startsWith("-") ? "./" : "") + relative))
                 + (request.bucket().namespace().isDefault() ? "" : " --namespace " + request.bucket().namespace());
-        var text = new StringBuilder("\nMoved on %s. This command puts back the whole folder:\n%s\n"
-                .formatted(LocalDate.ofInstant(now, ZoneOffset.UTC), command));
+        var text = new StringBuilder("\n%sMoved on %s. This command puts back the whole folder:\n%s\n"
+                .formatted(advice, LocalDate.ofInstant(now, ZoneOffset.UTC), command));
         files.forEach(file -> text.append("  - %s\t(modified %s, %s bytes)\n".formatted(escape(file.fileName()),
                 file.status().modified().truncatedTo(ChronoUnit.SECONDS), file.status().size())));
         folder.requireInPlace();

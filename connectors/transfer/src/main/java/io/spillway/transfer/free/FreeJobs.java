@@ -13,6 +13,7 @@ import io.spillway.cluster.api.object.BatchReads;
 import io.spillway.cluster.api.object.Ledger;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.verdict.Assessment;
 import io.spillway.cluster.api.verdict.Check;
@@ -35,6 +36,7 @@ public final class FreeJobs extends JobRunner<FreeJob> {
     final ObjectStore store;
     final BatchReads reads;
     final Ledger ledger;
+    final NoteAdvice advice;
     final FormatLevels levels;
     final Function<ContainerName, OffsiteCopies> offsite;
     private final FreeAccess access;
@@ -42,13 +44,15 @@ public final class FreeJobs extends JobRunner<FreeJob> {
     private final FreedSpace freed;
     private final RandomGenerator random;
 
-    public FreeJobs(ObjectStore store, BatchReads reads, Ledger ledger, FormatLevels levels, Function<ContainerName, OffsiteCopies> offsite,
+    public FreeJobs(ObjectStore store, BatchReads reads, Ledger ledger, FormatLevels levels, NoteAdvice advice,
+            Function<ContainerName, OffsiteCopies> offsite,
             FreeAccess access,
             SafeLists lists, FreedSpace freed, Host host, RandomGenerator random) {
         super("free-source job", FreeJobCodec.CODEC, HISTORY_SIZE, host);
         this.store = store;
         this.reads = reads;
         this.ledger = ledger;
+        this.advice = advice;
         this.levels = levels;
         this.offsite = offsite;
         this.access = access;
@@ -63,6 +67,10 @@ public final class FreeJobs extends JobRunner<FreeJob> {
 
     public FreeAccess access() {
         return access;
+    }
+
+    public StateStore stateStore() {
+        return host().stateStore();
     }
 
     public SafeLists lists() {

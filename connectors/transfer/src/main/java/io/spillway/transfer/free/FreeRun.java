@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -368,8 +369,12 @@ final class FreeRun {
             check.checkAll(files);
             ledger.record(id, CheckedFile.stillSafe(files));
             Map<String, List<CheckedFile>> leaving = CheckedFile.safeByFolder(files);
-            forEachSafeFolder(files,
-                    (folder, members) -> quarantine.moveIn(run.job(), folder, members, share, clock.instant()));
+            Map<String, String> advice = new HashMap<>();
+            for (String folder : leaving.keySet()) {
+                advice.put(folder, jobs.advice.linesFor(ledger, folder));
+            }
+            forEachSafeFolder(files, (folder, members) -> quarantine.moveIn(run.job(), folder, members, share,
+                    clock.instant(), advice.getOrDefault(folder, "")));
             ledger.closeUnmoved(id, files);
             leaving.values().removeIf(members -> members.stream().anyMatch(CheckedFile::isSafe));
             for (String folder : leaving.keySet()) {

@@ -76,11 +76,11 @@ public final class Quarantine implements Closeable {
     }
 
     /** Moves checked files of one folder here, and gives an outcome to each file that stays. */
-    void moveIn(FreeJob job, String folder, List<CheckedFile> files, Share origin, Instant now) throws IOException {
+    void moveIn(FreeJob job, String folder, List<CheckedFile> files, Share origin, Instant now, String advice) throws IOException {
         try (ShareFolder from = share.openFolder(folder); ShareFolder to = jobs.createFolder(job.id() + "/" + folder)) {
             var note = new FolderNote(from, jobs.owner());
             // The note comes first, so that no crash leaves a file missing without an explanation.
-            note.append(job.request(), folder, files, now);
+            note.append(job.request(), folder, files, now, advice);
             for (CheckedFile file : files) {
                 try {
                     if (file.confirmUnused(from, origin)) {

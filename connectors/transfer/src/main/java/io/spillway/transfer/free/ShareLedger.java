@@ -186,7 +186,16 @@ public record ShareLedger(FreeJobs jobs, ContainerName bucket, String prefix, St
     /** Lists the entries of the files that were freed from one folder, which is empty or ends in a slash. */
     public VersionScan scanFolder(String folder, String afterName) {
         return VersionScan.inFolder(jobs.store, bucket, prefix + folder, afterName.isEmpty() ? "" : prefix + afterName,
-                version -> entryOf(version.stat()).filter(entry -> !entry.doubtful()).isPresent());
+                this::isSurelyFreed);
+    }
+
+    /** Returns whether a file, given relative to the root, was freed from this share. */
+    public boolean listsFile(String name) throws ObjectStoreException {
+        return keyOf(name).isPresent() && !scanFile(name, this::isSurelyFreed).isEmpty();
+    }
+
+    public boolean isSurelyFreed(VersionListing.Version version) {
+        return entryOf(version.stat()).filter(entry -> !entry.doubtful()).isPresent() && isFromHere(version.stat());
     }
 
     /** Returns the test of whether a folder below this root still needs its note. */
@@ -210,7 +219,9 @@ public record ShareLedger(FreeJobs jobs, ContainerName bucket, String prefix, St
     }
 
     private boolean hasMissingFile(FileTree tree, String folder) throws ObjectStoreException, IOException {
-        for (VersionScan scan = scanFolder(folder, ""); scan.hasNext();) {
+        VersionScan scan = VersionScan.inFolder(jobs.store, bucket, prefix + folder, "",
+                version -> entryOf(version.stat()).filter(entry -> !entry.doubtful()).isPresent());
+        while (scan.hasNext()) {
             for (ObjectStat version : load(scan.nextPage().stream().map(List::getFirst).toList())) {
                 if (isLeaving(version) || !isBack(tree, version)) {
                     return true;

@@ -88,7 +88,7 @@ class QuarantineTest {
     }
 
     private Path moveIn() throws IOException {
-        quarantine.moveIn(job, "a/", List.of(file), share, Instant.EPOCH);
+        quarantine.moveIn(job, "a/", List.of(file), share, Instant.EPOCH, "");
         return root.resolve(ShareNames.QUARANTINE + "/job/a/file");
     }
 
@@ -271,7 +271,7 @@ class QuarantineTest {
     void filesWithoutAnOpenJobHaveAnAlarmUntilTheyLeave() throws Exception {
         var state = new StateStore.InMemoryStateStore();
         var granted = new AllowedFolders("free.folders", () -> List.of(root), List::of);
-        var jobs = new FreeJobs(null, null, null, null, null, new FreeAccess(granted, granted, null), null, new FreedSpace(state),
+        var jobs = new FreeJobs(null, null, null, null, null, null, new FreeAccess(granted, granted, null), null, new FreedSpace(state),
                 new JobRunner.Host(state, () -> true, Clock.systemUTC()), null);
         var alarms = new AlarmBook(Clock.systemUTC());
         var watch = new QuarantineWatch(jobs, alarms);
@@ -307,7 +307,7 @@ class QuarantineTest {
     void theAlarmEndsWhenTheShareIsEmptied() throws Exception {
         var state = new StateStore.InMemoryStateStore();
         var granted = new AllowedFolders("free.folders", () -> List.of(root), List::of);
-        var jobs = new FreeJobs(null, null, null, null, null, new FreeAccess(granted, granted, null), null, new FreedSpace(state),
+        var jobs = new FreeJobs(null, null, null, null, null, null, new FreeAccess(granted, granted, null), null, new FreedSpace(state),
                 new JobRunner.Host(state, () -> true, Clock.systemUTC()), null);
         var alarms = new AlarmBook(Clock.systemUTC());
         var watch = new QuarantineWatch(jobs, alarms);
@@ -342,7 +342,7 @@ class QuarantineTest {
     @Test
     void filesThatAreNotWantedDoNotUseUpTheLimitOfANote() throws IOException {
         var last = new CheckedFile("a/last", FileStatus.of(Files.writeString(root.resolve("a/last"), "old")));
-        quarantine.moveIn(job, "a/", List.of(file, last), share, Instant.EPOCH);
+        quarantine.moveIn(job, "a/", List.of(file, last), share, Instant.EPOCH, "");
 
         assertThat(findMissing().subList(findMissing().size() - 1, findMissing().size())).extracting(FreedFile::name)
                 .containsExactly("last");

@@ -30,6 +30,7 @@ public enum RowLayout {
     FREE_JOB("free-job/ID", Notation.ENCODED_WORDS),
     FREED_SPACE("freed/BUCKET/SHARE", Notation.ENCODED_WORDS, "folder files bytes jobs"),
     REHEARSAL("rehearsal/TARGET", Notation.VALUE),
+    SELF_SERVICE_USE("self-service/PERIOD", Notation.WORDS, "day bytes"),
     ROLLBACK("rollback/ID", Notation.ESCAPED_LINES),
     COPY_JOB("copies/BUCKET", Notation.WORDS, "kind reason bucket begun state seen failed cursor*"),
     EVACUATION("evacuation/TARGET", Notation.WORDS, "state begun total left to*"),

@@ -122,6 +122,8 @@ public enum StateKind {
             settings(JOB, LEADER, "free-job/"), Secrecy.PLAIN, Restore.RESET, Site.LOCAL),
     FREED_SPACE("space freed on shares, and receipts of rehearsed restores",
             settings(NAME, LEADER, "freed/", "rehearsal/"), Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
+    SELF_SERVICE_USE("what users have put back themselves today", settings(NAME, LEADER, "self-service/"), Secrecy.PLAIN,
+            Restore.RESET, Site.LOCAL),
     CHECKPOINTS("progress of audits, salvages, inventories, capacity rules and function batches",
             settings(NAME, LEADER, "audit/", "salvage/", "s3-inventory/", "making-room/", "function-trigger/",
                     "function-trigger-index/"),
