@@ -174,6 +174,7 @@ class EvidenceTest extends ProtectedScenario {
         putProtected();
         String backups = BackupKeys.folder(TestNode.CLUSTER, bucket);
         StoredBackups.list(node.cloud(), backups).all().forEach(backup -> archivedKeys.add(backup.ref().key()));
+        clock.advance(Duration.ofMinutes(70));
 
         node.engine().checkBackups();
 
