@@ -47,7 +47,7 @@ public record RecoveryProof(Rehearsals rehearsals, Supplier<RecoveryTestJobs> te
                     return Optional.empty();
                 }
                 gap = "recovery test " + test.id() + test.failure().map(" has failed: "::concat)
-                        .orElse(test.state() == JobState.CANCELLED ? " was cancelled" : " had no budget for this bucket");
+                        .orElse(test.state() == JobState.DONE ? " had no budget for this bucket" : " is " + test.state().label());
             } catch (JobRefusedException e) {
                 gap = String.valueOf(e.getMessage());
             }
@@ -58,11 +58,12 @@ public record RecoveryProof(Rehearsals rehearsals, Supplier<RecoveryTestJobs> te
     private boolean hasPassed(ContainerRef bucket, String target, Instant planned) {
         RecoveryTestJob.BucketResult last = tests.get().bucketResults(target).get(bucket.value());
         return last != null && last.failures() == 0 && last.versions() > 0 && last.at().isAfter(planned.minus(MAX_AGE))
-                && tests.get().list().stream().filter(test -> test.target().equals(target) && test.state() == JobState.DONE)
-                        .findFirst().filter(test -> test.findings().backupFailures().isEmpty()).isPresent();
+                && tests.get().list().stream().filter(test -> test.target().equals(target) && test.state().isOver()
+                        && test.state() != JobState.CANCELLED).findFirst()
+                        .filter(test -> test.state() == JobState.DONE && test.findings().backupFailures().isEmpty()).isPresent();
     }
 
-    /** Returns an ended test that began after the plan. A test that was running at the plan may have missed the bucket. */
+    /** Returns an ended or paused test that began after the plan. A test that was running at the plan may have missed the bucket. */
     private RecoveryTestJob awaitTest(String target, Instant planned, Throttle throttle)
             throws JobRefusedException, ObjectStoreException, InterruptedException {
         Optional<RecoveryTestJob> since = tests.get().list().stream()
@@ -76,7 +77,7 @@ public record RecoveryProof(Rehearsals rehearsals, Supplier<RecoveryTestJobs> te
 
     private RecoveryTestJob awaitEnd(RecoveryTestJob begun, Throttle throttle) throws InterruptedException {
         RecoveryTestJob test = begun;
-        while (!test.state().isOver()) {
+        while (!test.state().isOver() && test.state() != JobState.PAUSED) {
             throttle.sleep(POLL_INTERVAL);
             throttle.throwIfStopped();
             test = tests.get().find(begun.id()).orElseGet(() -> begun.withState(JobState.CANCELLED));

@@ -257,7 +257,7 @@ public final class TransferRequests {
     /** Plans the put-back of one freed file, or of those of one folder, for a user who has the folder's link. */
     public TransferJob planForLink(ContainerName bucket, String prefix, String share, String path)
             throws Refused, JobRefusedException, ObjectStoreException {
-        return plan(bucket.namespace(), new WantedPutBack(bucket.localName(), prefix, share, path, null, null, null, null, null),
+        return plan(bucket.namespace(), new WantedPutBack(bucket.localName(), prefix, share, path, null, null, null, null, null, null),
                 Set.of(Option.ONE_FOLDER));
     }
 

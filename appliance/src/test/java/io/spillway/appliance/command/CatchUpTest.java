@@ -1,16 +1,15 @@
 package io.spillway.appliance.command;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** The secondary is off while the primary writes to its target, and then the primary is lost. */
 @Tag("slow")
@@ -64,6 +63,57 @@ class CatchUpTest {
             primary.restart();
             secondary.await("site divergent list --json", list -> list.contains("large/file1"));
             secondary.must("site divergent take files --prefix large/");
+        }
+    }
+
+    @Test
+    void theEntriesOfFilesThatWereFreedAfterTheLastReplicationAreFetched() throws Exception {
+        try (var primary = new Scene(first); var secondary = new Scene(second)) {
+            primary.share("nas", 3, 1000);
+            primary.targetWithPolicy("nas");
+            primary.must("bucket offload @/nas nas --yes --wait");
+            primary.must("node folder add --free @/nas");
+            primary.must("site add second --share-credentials --buckets n* --endpoint " + secondary.appliance.s3()
+                    + " --invitation " + secondary.field("site invite", "token"));
+            primary.await("site verify");
+            secondary.stop();
+            primary.must("bucket free-source @/nas nas --grace 0s --idle 0s --accept hidden-attributes --yes --wait");
+            primary.stop();
+            secondary.restart();
+            secondary.must("site promote --lost --yes");
+
+            secondary.must("site catch-up");
+
+            secondary.must("bucket put-back nas " + first.resolve("nas") + " --wait");
+            assertThat(first.resolve("nas").toFile().list()).contains("file0", "file1", "file2");
+            primary.restart();
+        }
+    }
+
+    @Test
+    void aLateKeyKeepsAnObjectThatIsNewerThanTheBackup() throws Exception {
+        try (var primary = new Scene(first); var secondary = new Scene(second)) {
+            primary.share("v1", 1, 100);
+            primary.share("v2", 1, 200);
+            primary.share("v3", 1, 60_000_000);
+            primary.must("bucket import @/v1 files --wait");
+            primary.must("target add cold --type directory --path @/cold --encryption off");
+            primary.must("backup create --to cold");
+            primary.must("site add second --share-credentials --bandwidth 512KiB/s --buckets f* --endpoint "
+                    + secondary.appliance.s3() + " --invitation " + secondary.field("site invite", "token"));
+            primary.must("site replicate --buckets f* --unordered files --yes");
+            primary.must("bucket import @/v2 files --overwrite --wait");
+            primary.await("site verify");
+            primary.must("bucket import @/v3 files --overwrite --wait");
+            secondary.await("site status --json", status -> status.contains("\"late\":1"));
+            primary.stop();
+            secondary.must("site promote --lost --yes --accept late-objects");
+
+            secondary.must("site catch-up");
+
+            secondary.must("node folder add --export @");
+            assertThat(export(secondary, "files").resolve("file0")).hasSize(200);
+            primary.restart();
         }
     }
 

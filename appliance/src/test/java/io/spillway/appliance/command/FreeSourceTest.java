@@ -491,6 +491,40 @@ class FreeSourceTest {
         assertThat(succeed(free)).contains("Deleted 1 file");
     }
 
+    @Test
+    @Tag("slow")
+    void anEntryOutlastsAFileThatOnlyLooksTheSameAndACopyOfItsShare() throws Exception {
+        write("a/file", "b/stays");
+        offload();
+        free(ExitCode.DONE, "--grace", "0s", "--exclude", "b");
+        assertThat(run("bucket", "put-back", bucket + "/b", share, "--wait").code()).as("a wrong prefix")
+                .isEqualTo(ExitCode.FAILED);
+
+        write("a/file");
+        flipByteKeepingTime(share.resolve("a/file"));
+        assertThat(succeed("bucket", "put-back", bucket, share, "--wait")).contains("contents");
+        assertThat(succeed("bucket", "ledger", "list", bucket)).contains("a/file");
+
+        Path original = share;
+        share = Files.createDirectory(folder.resolve("shares/replica"));
+        write("a/file");
+        assertThat(kept(free(ExitCode.PARTLY, "--grace", "0s"))).containsOnly(Map.entry("a/file", "failed"));
+        assertThat(succeed("bucket", "ledger", "list", bucket)).contains(original.toString());
+    }
+
+    @Test
+    @Tag("slow")
+    void aPutBackThatStartsBelowTheRootDoesNotStrandTheFileInTheQuarantine() throws Exception {
+        write("mail/file");
+        offload();
+        FreeJobAnswer job = free(ExitCode.DONE, "--grace", "2m");
+
+        succeed("bucket", "put-back", bucket + "/mail", share.resolve("mail"), "--wait");
+
+        assertThat(endGrace(job).state()).isEqualTo(WorkState.DONE);
+        assertThat(share.resolve("mail/file")).hasBinaryContent(DisasterScenario.content("mail/file"));
+    }
+
     /** Starts an import of another folder, which takes minutes to replace the object "file". */
     private String startSlowImport() throws Exception {
         Path other = Files.createDirectory(folder.resolve("other-" + bucket));

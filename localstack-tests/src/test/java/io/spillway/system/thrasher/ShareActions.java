@@ -1,5 +1,11 @@
 package io.spillway.system.thrasher;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.spillway.system.appliance.PackagedAppliance;
+import io.spillway.system.command.CommandProcess;
+import io.spillway.system.function.CommandLine;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -8,13 +14,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-
-import com.fasterxml.jackson.databind.JsonNode;
-import io.spillway.system.appliance.PackagedAppliance;
-import io.spillway.system.command.CommandProcess;
-import io.spillway.system.function.CommandLine;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Offloads a share, frees it and puts it back, while its users work and the nodes are killed. */
 final class ShareActions {
@@ -110,6 +109,9 @@ final class ShareActions {
         assertThat(share.root.resolve("quiet").toFile().list()).containsExactly("ARCHIVED-BY-SPILLWAY.txt");
         assertThat(job.get("state").asText()).as("only a file that stays in the quarantine fails the job")
                 .isEqualTo(share.countIn(quarantine) == 0 ? "done" : "failed");
+        assertThat(Unavailable.await("the ledger",
+                () -> on.primary.attempt(Site.DEFAULT, "bucket ledger list", location() + "/quiet"),
+                command -> command.code() == 0).out().lines()).hasSize(ModelShare.FILES_PER_FOLDER);
         share.writeThroughOpenFiles();
         Path export = share.root.resolveSibling("export");
         ask("bucket export --yes --wait", location(), export);

@@ -48,7 +48,8 @@ class LedgerIT {
 
     @Test
     void aShareThatFormat26FreedIsMigratedOnce() throws Exception {
-        write("listed/file", "listed/replaced", "no-note/file", "no-note/lost", "early/file", "gone/file", "gone/kept");
+        write("listed/file", "listed/replaced", "no-note/file", "no-note/lost", "early/file", "gone/file", "gone/kept",
+                "moved/file");
         Path release = Release.FORMAT_26.lib();
         try (var old = ApplianceProcess.start(Launch.on(operator.data()).of(release)); S3Client s3 = openS3(old, operator)) {
             offloadAndFree(words -> CommandProcess.ofRelease(release, words));
@@ -56,15 +57,16 @@ class LedgerIT {
             s3.deleteObject(delete -> delete.bucket("archive").key("nas/gone/file").versionId("null"));
         }
         Files.delete(share.resolve("no-note/" + NOTE));
+        Files.move(share.resolve("moved"), share.resolve("renamed"));
 
         try (RunningAppliance appliance = start(operator); S3Client s3 = openS3(appliance, operator)) {
             operator.ask("bucket", "put-back", "archive/nas", share, "early", "--wait");
             assertThat(share.resolve("early").toFile().list()).as("before the upgrade is finished").containsExactly("file");
             operator.ask("cluster", "upgrade", "finish", "--yes");
 
-            Poll.awaitThat("the migration", Operator.SOON, () -> listLedger(operator).size() == 5);
-            assertThat(listLedger(operator)).filteredOn(line -> line.endsWith("doubtful")).hasSize(2)
-                    .allMatch(line -> line.contains("no-note/"));
+            Poll.awaitThat("the migration", Operator.SOON, () -> listLedger(operator).size() == 6);
+            assertThat(listLedger(operator)).filteredOn(line -> line.endsWith("doubtful")).hasSize(3)
+                    .allMatch(line -> line.contains("no-note/") || line.contains("moved/file"));
             assertGuarded(s3, "no-note/lost");
 
             assertThat(operator.findings(operator.exits(4, "bucket", "put-back", "archive/nas", share, "--wait")))
@@ -75,7 +77,8 @@ class LedgerIT {
 
             operator.ask("bucket", "put-back", "archive/nas", share, "no-note/file", "--wait");
             operator.ask("bucket", "put-back", "archive/nas", share, "no-note", "--all", "--wait");
-            assertAreBack("no-note/file", "no-note/lost");
+            operator.ask("bucket", "put-back", "archive/nas", share, "moved", "--all", "--wait");
+            assertAreBack("no-note/file", "no-note/lost", "moved/file");
             assertThat(listLedger(operator)).isEmpty();
         }
     }

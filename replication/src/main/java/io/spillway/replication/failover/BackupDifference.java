@@ -1,20 +1,5 @@
 package io.spillway.replication.failover;
 
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashSet;
-import java.util.Iterator;
-import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Gatherers;
-import java.util.stream.Stream;
-
 import io.spillway.cluster.api.change.ChangeLog;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.encryption.Envelope;
@@ -42,6 +27,20 @@ import io.spillway.cluster.directory.Section.LateSlot;
 import io.spillway.cluster.directory.engine.port.SiteDirectory;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.stream.ObjectUploader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 /**
  * Copies the current objects that a former primary's backup of one bucket has and this site lacks. They are written in
@@ -106,6 +105,14 @@ public final class BackupDifference {
      * @param named whether the operator has named the bucket, and so wants it even if the deletes here are unknown
      */
     public void copy(long fellBack, boolean named) throws ObjectStoreException, IOException {
+        copyObjects(fellBack, named);
+        Optional<ContainerRef> here = new DivergentBuckets(context).find(former);
+        if (here.isPresent()) {
+            new LedgerDifference(context, backup, former, here.get(), listener).copy();
+        }
+    }
+
+    private void copyObjects(long fellBack, boolean named) throws ObjectStoreException, IOException {
         var buckets = new DivergentBuckets(context);
         String bucket = former.name().localName();
         Optional<ContainerRef> here = buckets.find(former);
@@ -163,7 +170,9 @@ public final class BackupDifference {
                 if (!previous.equals(Optional.of(key))
                         && (held.stamp().position() > received || lateKeys.contains(key))) {
                     Optional<ObjectVersion> version = backup.directory.findCurrentVersion(former.ref(), key);
-                    if (version.isPresent() && (here.isEmpty() || !isHere(here.get(), version.get()))) {
+                    // A key is late for its newest write, which the backup may lack too.
+                    if (version.isPresent() && (here.isEmpty() || !isHere(here.get(), version.get())
+                            && (held.stamp().position() > received || isAbsentOrOlder(here.get(), version.get())))) {
                         part.add(new Later(version.get(), held.stamp().position()));
                     }
                 }
@@ -180,6 +189,13 @@ public final class BackupDifference {
     private boolean isHere(ContainerRef here, ObjectVersion wanted) throws ObjectStoreException {
         return directory.findCurrentVersion(here, wanted.key())
                 .filter(current -> isSameObject(current.head(), wanted.head())).isPresent();
+    }
+
+    /** An imported object has the date of its file, so only its ID tells when it was written. */
+    private boolean isAbsentOrOlder(ContainerRef here, ObjectVersion wanted) throws ObjectStoreException {
+        return directory.findDeleteMarker(here, wanted.key(), Optional.empty()).isEmpty() && directory
+                .findCurrentVersion(here, wanted.key())
+                .filter(mine -> mine.version().writtenAt().isAfter(wanted.version().writtenAt())).isEmpty();
     }
 
     static boolean isSameObject(ObjectHead one, ObjectHead other) {
@@ -212,9 +228,7 @@ public final class BackupDifference {
                             + " copy what is absent or older here, name the bucket");
                 }
                 Optional<ObjectVersion> current = directory.findCurrentVersion(here, key);
-                boolean isOlder = logEnd.isPresent() || (directory.findDeleteMarker(here, key, Optional.empty())
-                        .isEmpty()
-                        && current.filter(mine -> mine.modified().isAfter(object.version.modified())).isEmpty());
+                boolean isOlder = logEnd.isPresent() && received > 0 || isAbsentOrOlder(here, object.version);
                 if (!(unchanged.contains(key) && isOlder && put(object, current))) {
                     boolean _ = listener.onShortfall(SiteClaims.NO_CHANGED_KEYS,
                             Shell.quote(former.name().localName() + "/" + key.value())

@@ -124,7 +124,11 @@ final class ExportItem implements Item {
             return false;
         }
         destination.createFolders(file.folder(), file);
-        return export.putBack.get().takeBack(name, file);
+        boolean taken = export.putBack.get().takeBack(name, file);
+        if (taken) {
+            export.putBack.get().recordReturned(listed);
+        }
+        return taken;
     }
 
     /** A put-back leaves the folders that it finds alone. So does an export if their own ACL may guard other files. */
@@ -339,6 +343,7 @@ final class ExportItem implements Item {
             tally.report(Kind.OWNER_NOT_SET, name, "");
         }
         tally.add(Count.COPIED, result.size());
+        export.putBack.ifPresent(job -> job.recordReturned(listed));
         if (result.file().type() == FileStatus.FILE
                 && (isFreed() || export.putBack.filter(job -> !job.ledger().isKept()).isPresent())) {
             tally.add(Count.FETCHED, result.occupiedBytes());
@@ -347,6 +352,8 @@ final class ExportItem implements Item {
             tally.report(Kind.SYMBOLIC_LINK, name, "");
         }
     }
+
+    
 
     /** An imported ETag need not be an MD5, so only the object's bytes can show a difference. */
     private boolean contentsMatch(ExportedFile file, ObjectStat object) throws IOException, ObjectStoreException {
@@ -400,7 +407,8 @@ final class ExportItem implements Item {
                 }
                 tally.add(Count.IDENTICAL, object.size());
                 return;
-            } else if (difference.isEmpty() && contentsMatch(file, object)) {
+            } else if (difference.isEmpty() && contentsMatch(file, object) 
+                    && !(export.putBack.isPresent() && export.putBack.get().isOtherThanFreed(listed, export.throttle))) {
                 Map<Kind, String> omissions = file.attributes().findOmissions(file.path(), existing.get());
                 omissions.forEach((kind, detail) -> tally.report(kind, name, detail));
                 isWhole = omissions.isEmpty();

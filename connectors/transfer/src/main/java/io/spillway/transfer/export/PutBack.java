@@ -1,6 +1,8 @@
 package io.spillway.transfer.export;
 
 import io.spillway.cluster.api.name.Shell;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.line.pace.Throttle;
 import io.spillway.transfer.Finding.Kind;
@@ -12,6 +14,7 @@ import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileTree;
 import io.spillway.transfer.folder.Posix;
+import io.spillway.transfer.folder.SourceFile;
 import io.spillway.transfer.free.LedgerMigration;
 import io.spillway.transfer.free.Quarantine;
 import io.spillway.transfer.free.ShareLedger;
@@ -35,6 +38,10 @@ final class PutBack {
     /** A created folder that is forgotten, as after a restart, keeps the time at which it was filled. */
     private static final int MAX_REMEMBERED_FOLDERS = 100_000;
 
+    /** A returned file that is forgotten is read again before its entry is closed. */
+    private static final int MAX_REMEMBERED_FILES = 100_000;
+
+    private final Set<VersionId> returned = ConcurrentHashMap.newKeySet();
     private final FileTree tree;
     private final ShareLedger ledger;
     private final InstantSource clock;
@@ -111,6 +118,23 @@ final class PutBack {
             }
         } catch (IOException e) {
             throw new TransferException.Refused(ledger.address() + " cannot be read: " + Posix.reason(e));
+        }
+    }
+
+    void recordReturned(ObjectStat version) {
+        if (returned.size() < MAX_REMEMBERED_FILES) {
+            returned.add(version.version());
+        }
+    }
+
+    /** Size and time are no reason to give up the only copy, so a file that this job has not returned is read. */
+    boolean isOtherThanFreed(ObjectStat version, Throttle throttle) throws IOException {
+        if (ShareLedger.entryOf(version).isEmpty() || returned.contains(version.version())) {
+            return false;
+        }
+        String name = ledger.nameOf(version);
+        try (SourceFile file = tree.open(name, tree.stat(name))) {
+            return !version.etag().equals(file.computeEtag(version.partSizes(), throttle));
         }
     }
 

@@ -253,6 +253,9 @@ public final class SmbPutBack implements Transfer {
                     }
                 }
                 tally.add(returned ? Count.COPIED : Count.UNCHANGED, bytes());
+                if (returned) {
+                    putBack.recordReturned(version);
+                }
                 if (fetched && isFreed()) {
                     tally.add(Count.FETCHED, bytes());
                 }
@@ -281,6 +284,9 @@ public final class SmbPutBack implements Transfer {
             try {
                 FileStatus file = share.stat(name);
                 Optional<String> difference = findDifference(file);
+                if (difference.isEmpty() && putBack.isOtherThanFreed(version, throttle)) {
+                    difference = Optional.of("contents");
+                }
                 if (difference.isPresent()) {
                     tally.report(Kind.KEPT, name, difference.get() + (isFreed() ? PutBack.FREED_FILE_STAYS : ""));
                 } else if (file.type() == FileStatus.FILE) {

@@ -89,7 +89,7 @@ public abstract class SourceFile implements ObjectSource, Closeable {
     }
 
     /** Reads the file to compute the ETag that it would have with these parts. */
-    String computeEtag(List<Long> partSizes, Throttle throttle) throws IOException {
+    public String computeEtag(List<Long> partSizes, Throttle throttle) throws IOException {
         PartsDigest digest = new PartsDigest(ChecksumAlgorithm.MD5, partSizes);
         ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(length, 1, BLOCK));
         while (read(buffer.clear()) >= 0) {

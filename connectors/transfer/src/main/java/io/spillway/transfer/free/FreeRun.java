@@ -344,7 +344,7 @@ final class FreeRun {
         migrate();
         if (ledger.isKept() && ledger.listOverlappingShares().stream()
                 .noneMatch(known -> known.address().equals(ledger.address()))) {
-            jobs.ledger.addShare(request.bucket(), new Ledger.Share(ledger.address(), 0));
+            jobs.ledger.addShare(request.bucket(), new Ledger.Share(ledger.address(), ledger.prefix(), 0));
         }
         jobs.freed().register(request.bucket(), request.folder().path());
         FreeProgress next = progress().begin(Phase.VERIFY);

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -95,7 +96,8 @@ public final class LedgerMigration {
         ledger.jobs().freed().list().stream().filter(row -> row.bucket().equals(ledger.bucket()))
                 .map(FreedSpace.Row::folder).forEach(freed::add);
         List<Ledger.Share> recorded = ledger.jobs().ledger.listShares(ledger.bucket());
-        if (freed.isEmpty() && recorded.isEmpty()
+        if (Stream.concat(freed.stream(), recorded.stream().map(Ledger.Share::address)).noneMatch(
+                other -> ShareLedger.contains(other, ledger.address()) || ShareLedger.contains(ledger.address(), other))
                 && Files.isDirectory(FileNames.path(ledger.address()).resolve(ShareNames.QUARANTINE))) {
             freed.add(ledger.address());
         }
@@ -103,7 +105,8 @@ public final class LedgerMigration {
         return freed;
     }
 
-    private static Optional<String> prefixOf(String address, ShareLedger known) {
+    /** Returns the prefix that a folder above or below a known share has, if any can match. */
+    static Optional<String> prefixOf(String address, ShareLedger known) {
         if (ShareLedger.contains(known.address(), address)) {
             return Optional.of(known.prefix() + (address + "/").substring(known.address().length() + 1));
         }
@@ -142,11 +145,12 @@ public final class LedgerMigration {
         if (entered == 0 && freed > 0 && !Files.isDirectory(root.resolve(ShareNames.QUARANTINE))) {
             throw new IOException(ledger.address() + " has neither notes nor a quarantine; mount the share");
         }
-        boolean lacksNotes = absent < freed || damagedFolders.size() == MAX_DAMAGED_NOTES;
+        // The lines of a folder that was renamed match no version, and its files are missing from their former paths.
+        boolean lacksNotes = lost > 0 || absent < freed || damagedFolders.size() == MAX_DAMAGED_NOTES;
         if (lacksNotes || !damagedFolders.isEmpty()) {
             enterDoubtful(name -> lacksNotes || damagedFolders.stream().anyMatch(name::startsWith));
         }
-        jobs.ledger.addShare(ledger.bucket(), new Ledger.Share(ledger.address(), lost));
+        jobs.ledger.addShare(ledger.bucket(), new Ledger.Share(ledger.address(), ledger.prefix(), lost));
         LOG.info("The ledger now holds the files that an earlier release freed from {}", ledger.address());
     }
 

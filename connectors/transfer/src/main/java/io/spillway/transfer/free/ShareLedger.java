@@ -3,6 +3,7 @@ package io.spillway.transfer.free;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.object.BatchReads;
 import io.spillway.cluster.api.object.Ledger;
 import io.spillway.cluster.api.object.LedgerEntry;
@@ -56,10 +57,14 @@ public record ShareLedger(FreeJobs jobs, ContainerName bucket, String prefix, St
                 .equals(newEntry("", /* doubtful= */ false).placeOf(version.ref().key()))).isPresent();
     }
 
-    /** Returns whether the job that made the entry may not have moved its file yet. */
+    /**
+     * Returns whether the job that made the entry may not have moved its file yet, or holds it in a quarantine that is
+     * not at this root.
+     */
     public boolean isLeaving(ObjectStat version) {
-        return entryOf(version).flatMap(entry -> jobs.find(entry.job()))
-                .filter(job -> !job.state().isOver() && job.progress().phase() == FreeProgress.Phase.VERIFY).isPresent();
+        return entryOf(version).flatMap(entry -> jobs.find(entry.job())).filter(job -> !job.state().isOver()
+                && (job.progress().phase() == FreeProgress.Phase.VERIFY || !job.request().folder().path().equals(address)))
+                .isPresent();
     }
 
     LedgerEntry newEntry(String job, boolean doubtful) {
@@ -80,8 +85,10 @@ public record ShareLedger(FreeJobs jobs, ContainerName bucket, String prefix, St
         return (other + "/").startsWith(folder + "/");
     }
 
+    /** Returns whether files were freed from this place under this prefix. */
     public boolean isRecorded() throws ObjectStoreException {
-        return !listOverlappingShares().isEmpty();
+        return listOverlappingShares().stream()
+                .anyMatch(share -> LedgerMigration.prefixOf(share.address(), this).equals(Optional.of(share.prefix())));
     }
 
     /** Returns whether the notes list files that the ledger cannot hold. */
@@ -90,7 +97,12 @@ public record ShareLedger(FreeJobs jobs, ContainerName bucket, String prefix, St
     }
 
     /** Records files that are about to leave, and keeps them all on the share unless each has its entry. */
-    void record(String job, List<CheckedFile> files) throws ObjectStoreException {
+    void record(String job, List<CheckedFile> checked) throws ObjectStoreException {
+        checked.stream().filter(file -> file.object().lock().guardsFreedFile() && !isFromHere(file.object()))
+                .forEach(file -> file.keepOnShare(Outcome.FAILED, "its object is the only copy of "
+                        + Shell.quote(entryOf(file.object()).orElseThrow().placeOf(file.object().ref().key()))
+                        + "; if that share is gone, run spillway bucket ledger allow-deletion"));
+        List<CheckedFile> files = CheckedFile.stillSafe(checked);
         Optional<LedgerEntry> entry = Optional.of(newEntry(job, /* doubtful= */ false));
         if (isKept() && update(files.stream().map(CheckedFile::object).toList(), entry) < files.size()) {
             files.forEach(file -> file.keepOnShare(Outcome.NOT_OFFLOADED, "an object of its folder changed meanwhile"));

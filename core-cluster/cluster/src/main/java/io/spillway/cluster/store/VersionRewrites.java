@@ -1,10 +1,5 @@
 package io.spillway.cluster.store;
 
-import java.io.IOException;
-import java.time.Duration;
-import java.util.Optional;
-import java.util.Set;
-
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.encryption.Envelope;
@@ -29,6 +24,10 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.encryption.BodyKey;
 import io.spillway.cluster.encryption.ObjectEncryption;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
 
 /** Writes new versions that keep the ETag, checksums and part layout of an existing one. */
 public final class VersionRewrites {
@@ -105,7 +104,8 @@ public final class VersionRewrites {
                 node.clock().instant().plus(Duration.ofDays(1)));
         ContainerEntry container = node.directory().findContainer(bucket)
                 .orElseThrow(VersionRewrites::objectChangedError);
-        ObjectVersion old = node.directory().findVersionById(bucket, key,
+        // A null version stays in the history if a locked one has taken its place.
+        ObjectVersion old = node.directory().findIncludingExpired(bucket, key,
                 source).orElseThrow(VersionRewrites::objectChangedError);
         WriteCondition unchanged = node.directory().findCurrentVersion(bucket, key)
                 .<WriteCondition>map(current -> new WriteCondition.IfVersion(current.version()))

@@ -1,22 +1,6 @@
 package io.spillway.tier.restore;
 
-import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Map;
-import java.util.Random;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudStore;
@@ -40,10 +24,25 @@ import io.spillway.tier.node.Policies;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.protect.Rollback;
 import io.spillway.tier.protect.RollbackJobs;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** A node whose policy protects its bucket. The test makes the rounds. */
 abstract class ProtectedScenario extends RestoreScenario {
@@ -71,12 +70,12 @@ abstract class ProtectedScenario extends RestoreScenario {
         return opened;
     }
 
-    private Listing markArchived(Listing listing) {
-        return new Listing(listing.items().stream()
+    private List<Listing.Item> markArchived(List<?> items) {
+        return items.stream().map(Listing.Item.class::cast)
                 .map(item -> item instanceof Listing.Stored stored && archivedKeys.contains(stored.key())
                         ? new Listing.Stored(stored.ref(), stored.length(), stored.modified(), true)
                         : item)
-                .toList(), listing.next());
+                .toList();
     }
 
     private CloudStore counted(CloudStore store) {
@@ -85,7 +84,10 @@ abstract class ProtectedScenario extends RestoreScenario {
                     requests.addAndGet(arguments == null ? 0 : 1);
                     try {
                         Object answer = method.invoke(store, arguments);
-                        return answer instanceof Listing listing ? markArchived(listing) : answer;
+                        if (answer instanceof Listing listing) {
+                            return new Listing(markArchived(listing.items()), listing.next());
+                        }
+                        return method.getName().equals("listAll") ? markArchived((List<?>) answer) : answer;
                     } catch (InvocationTargetException e) {
                         throw e.getCause();
                     }

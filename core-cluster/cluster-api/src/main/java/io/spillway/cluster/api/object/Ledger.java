@@ -23,7 +23,7 @@ public interface Ledger {
      *
      * @param lost how many files that format 26 had freed had no version left at the migration
      */
-    record Share(String address, long lost) {}
+    record Share(String address, String prefix, long lost) {}
 
     /**
      * Applies the changes. The first entry of a bucket keeps its versioning enabled for good.

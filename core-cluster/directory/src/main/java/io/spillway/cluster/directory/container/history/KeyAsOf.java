@@ -1,16 +1,5 @@
 package io.spillway.cluster.directory.container.history;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.TreeSet;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
-
 import io.spillway.cluster.api.history.History.Action;
 import io.spillway.cluster.api.history.History.Step;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -22,6 +11,16 @@ import io.spillway.cluster.directory.container.version.NoncurrentTable;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * How a key differs from what it was at a moment. The first event of each version after that moment says whether the
@@ -120,6 +119,12 @@ public record KeyAsOf(ObjectKey key, List<VersionRow> extra, List<VersionRow> mi
         return then.filter(row -> !row.isMarker());
     }
 
+    /** Returns the missing versions that can return. A key has one null version, and a locked one keeps that place. */
+    List<VersionRow> findRestorable(Predicate<VersionRow> isLocked) {
+        boolean nullIsTaken = extra.stream().anyMatch(row -> !row.value().named() && isLocked.test(row));
+        return missing.stream().filter(row -> row.value().named() || !nullIsTaken).toList();
+    }
+
     /** Returns what a rollback must do to the key, or empty for nothing. */
     Optional<Action> chooseRollbackAction(Predicate<VersionRow> isLocked) {
         if (gone) {
@@ -129,11 +134,11 @@ public record KeyAsOf(ObjectKey key, List<VersionRow> extra, List<VersionRow> mi
                 .anyMatch(row -> then.filter(old -> old.value().stamp() > row.value().stamp()).isEmpty());
         boolean same = current.map(VersionRow::version).equals(object().map(VersionRow::version));
         if (covered && object().isPresent()) {
-            return copied && missing.isEmpty() ? Optional.empty() : Optional.of(Action.COPY);
+            return copied && findRestorable(isLocked).isEmpty() ? Optional.empty() : Optional.of(Action.COPY);
         }
         if (same && edit.isEmpty()) {
             // A marker that hides a locked version stays with it.
-            return missing.isEmpty()
+            return findRestorable(isLocked).isEmpty()
                     && extra.stream().allMatch(row -> isLocked.test(row) || (covered && row.isMarker()))
                             ? Optional.empty()
                             : Optional.of(Action.VERSIONS);

@@ -1,10 +1,5 @@
 package io.spillway.cluster.directory.container.history;
 
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.history.History;
@@ -32,6 +27,10 @@ import io.spillway.cluster.directory.container.version.VersionRow.RowTable;
 import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.ConstraintViolationException;
 import io.spillway.cluster.directory.sqlite.Database;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /** Returns keys to what they were, by moving rows between the tables of versions. No bytes move. */
 public final class Rollbacks {
@@ -109,7 +108,7 @@ public final class Rollbacks {
                                 row);
             }
         }
-        state.missing().forEach(row -> restoreVersion(tx, state.key(), row, keep));
+        state.findRestorable(row -> row.value().lock().isInForce(tx)).forEach(row -> restoreVersion(tx, state.key(), row, keep));
         ReplicationCommands.resolveCurrent(tx, state.key());
         Optional<VersionRow> current = VersionTable.findRow(tx.file(), state.key(), null);
         if (state.object().isEmpty() && current.isPresent()) {
@@ -120,12 +119,11 @@ public final class Rollbacks {
             // Mark the version as touched, so that policies evaluate it again.
             current.get().withTouchTime(tx).update(tx);
         }
-        state.edit().ifPresent(before -> {
-            VersionRow row = VersionTable.findRow(tx.file(), state.key(), state.object().orElseThrow().version())
-                    .orElseThrow();
-            VersionTable.restoreAttributes(tx, row, before);
-            tx.recordChange(Change.Kind.ATTRIBUTES, row);
-        });
+        state.edit().ifPresent(before -> VersionTable
+                .findRow(tx.file(), state.key(), state.object().orElseThrow().version()).ifPresent(row -> {
+                    VersionTable.restoreAttributes(tx, row, before);
+                    tx.recordChange(Change.Kind.ATTRIBUTES, row);
+                }));
     }
 
     private static Transaction withRenameOrigin(Transaction tx) {
