@@ -1,5 +1,12 @@
 package io.spillway.appliance.command;
 
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.call.TransferCalls;
+import io.spillway.cli.common.ConsoleCommand;
+import io.spillway.cli.common.MomentConverter;
+import io.spillway.cluster.api.verdict.CopyClaims;
+import io.spillway.transfer.folder.AllowedFolders;
+import io.spillway.transfer.smb.SmbAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -8,12 +15,6 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-
-import io.spillway.admin.AdminClient.RefusedException;
-import io.spillway.admin.call.TransferCalls;
-import io.spillway.cli.common.ConsoleCommand;
-import io.spillway.cli.common.MomentConverter;
-import io.spillway.cluster.api.verdict.CopyClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -55,6 +56,9 @@ final class ExportCommand extends ConsoleCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        if (SmbAddress.isAddress(destination)) {
+            throw new RefusedException(AllowedFolders.SMB_REFUSAL);
+        }
         Map<String, Object> request = transfer.toRequestFields(source);
         request.put("folder", destination);
         asOf.ifPresent(moment -> request.put("asOf", moment.toString()));

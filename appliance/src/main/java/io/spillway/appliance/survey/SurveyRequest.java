@@ -1,5 +1,6 @@
 package io.spillway.appliance.survey;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.micronaut.serde.annotation.Serdeable;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record SurveyRequest(@Nullable String folder, @Nullable String policy, @Nullable String bucket,
         @Nullable String target, @Nullable List<String> exclude, @Nullable Boolean ignoreAccessTimes,
         @Nullable List<String> locations, @Nullable Double localCost, @Nullable Long speed,
-        @Nullable Map<String, String> credentials) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Map<String, String> credentials) {
     /** Returns the request as a job stores it, without the credentials. */
     SurveyRequest withoutCredentials() {
         return new SurveyRequest(folder, policy, bucket, target, exclude, ignoreAccessTimes, locations, localCost,

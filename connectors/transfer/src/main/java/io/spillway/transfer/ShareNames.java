@@ -25,6 +25,8 @@ public final class ShareNames {
             + "|\\.recycle(\\.bin)?|[#@]recycle|trashbox|network trash folder|system volume information|dfsrprivate",
             Pattern.CASE_INSENSITIVE);
 
+    private static final Pattern DRAFT = Pattern.compile(DRAFT_PREFIX + "[0-9a-f-]{36}");
+
     private ShareNames() {}
 
     public static boolean isSnapshotOrRecycleBin(String segment) {
@@ -37,6 +39,6 @@ public final class ShareNames {
     }
 
     public static boolean isWrittenBySpillway(String segment) {
-        return segment.equals(QUARANTINE) || segment.equals(NOTE) || segment.startsWith(LINK_INDEX_PREFIX) || segment.startsWith(DRAFT_PREFIX);
+        return segment.equals(QUARANTINE) || segment.equals(NOTE) || segment.startsWith(LINK_INDEX_PREFIX) || DRAFT.matcher(segment).matches();
     }
 }

@@ -7,6 +7,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.transfer.Samba;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -80,6 +81,45 @@ class OffloadPagesIT {
             Stream.of("survey", "offload", "free", "put-back")
                     .forEach(step -> visited.put("offload-" + step, "/offload?step=" + step));
             console.readable(visited);
+        }
+    }
+
+    @Test
+    void anSmbShareNeedsItsPasswordOnlyOnce() throws Exception {
+        console = Console.open();
+        page = console.page();
+        try (var samba = new Samba(Samba.Kind.WINDOWS)) {
+            share = samba.files();
+            file("films/harbour.mov", 4 * MIB, 400);
+            file("plan.pdf", 1, 400);
+            appliance = ApplianceProcess.start(ApplianceProcess.Launch.on(folder.resolve("data")));
+            command("target", "add", "cold", "--encryption", "off", "--type", "directory", "--path",
+                    folder.resolve("cold"));
+            console.logIn(appliance);
+
+            console.go("/offload");
+            fill("folder", samba.address(""));
+            fill("username", "spillway");
+            fill("password", Samba.PASSWORD);
+            click("Survey the share");
+            shows("section:has(.badge)", "Frees 4 MiB in 2 files");
+            page.locator("main a.main").click();
+            page.locator("#plan button").click();
+            page.waitForURL("**/policies/offload-archive");
+            offload();
+            fill("grace", "0s");
+            planToFreeNewFiles();
+            shows("main .badge", "Ready");
+            acceptLosses();
+            click("Remove from the share");
+            shows("#deleted", "2 files");
+            console.go("/offload?step=put-back");
+            click("Put back");
+            click("Start");
+            shows("main .badge", "Done");
+
+            assertThat(share.resolve("films/harbour.mov")).hasSize(4 * MIB);
+            assertThat(console.errors()).isEmpty();
         }
     }
 

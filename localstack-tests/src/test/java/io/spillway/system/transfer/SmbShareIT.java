@@ -22,6 +22,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -180,22 +181,23 @@ class SmbShareIT {
 
     /** Describes files as the server stores them and as a client sees them, apart from their access times. */
     private String describe(String... files) throws Exception {
-        var text = new StringBuilder();
-        for (String file : files) {
-            text.append(AttributeTree.python(folder, """
-                    import hashlib
-                    file = os.open('%s', os.O_RDONLY | os.O_NOATIME)
+        String stored = AttributeTree.python(folder, """
+                import hashlib
+                for name in '%s'.split(':'):
+                    file = os.open(name, os.O_RDONLY | os.O_NOATIME)
                     status = os.stat(file)
                     print(status.st_uid, status.st_gid, status.st_mtime_ns // 100,
-                          hashlib.md5(os.read(file, 1 << 30)).hexdigest(),
+                          hashlib.md5(os.read(file, status.st_size)).hexdigest(),
                           [(key, os.getxattr(file, key)) for key in sorted(os.listxattr(file))
-                           if key.startswith('user.') and key != 'user.DOSATTRIB'])""".formatted(file)));
-            // Samba repeats the entries of a POSIX ACL.
-            Stream.of(samba.client("spillway", "allinfo \"%1$s/%2$s\"; showacls; ls \"%1$s/%2$s\"".formatted(name, file))
-                    .replaceAll("(?m)^(access_time|.*blocks available|.*Num ACEs).*\n", "").split("\t---\n")).distinct()
-                    .forEach(text::append);
-        }
-        return text.toString();
+                           if key.startswith('user.') and key != 'user.DOSATTRIB'])"""
+                .formatted(String.join(":", files)));
+        String seen = samba.client("spillway", Stream.of(files)
+                .map(file -> "; allinfo \"%1$s/%2$s\"; ls \"%1$s/%2$s\"".formatted(name, file))
+                .collect(Collectors.joining("", "showacls", "")))
+                .replaceAll("(?m)^(access_time|.*blocks available|.*Num ACEs).*\n", "");
+        // Samba repeats the entries of a POSIX ACL.
+        return Stream.of(seen.split("altname")).flatMap(file -> Stream.of(file.split("\tACE\n")).distinct())
+                .collect(Collectors.joining("", stored, ""));
     }
 
     @ParameterizedTest
@@ -255,6 +257,23 @@ class SmbShareIT {
         Poll.awaitThat("the end of the job", Operator.SOON, () -> !Files.exists(folder.resolve(hidden)));
         assertThat(describe(small)).isEqualTo(before);
         assertThat(sh(folder, "find . -name 'ARCHIVED*'")).isEmpty();
+    }
+
+    @Test
+    void namesThatTheServerConfusesOrInventsStay() throws Exception {
+        useShare(Kind.UNIX, "names");
+        for (String file : List.of("Read.me", "read.me", "Twin/a", "twin/b", "what?", " plain & 100%")) {
+            oldFile(folder, file, 100);
+        }
+        assertThat(operator.findings(
+                operator.exits(4, command("offload", "--wait", "--credentials", samba.credentials("spillway")))))
+                .singleElement().asString().startsWith("unreadable W");
+        Files.delete(folder.resolve("what?"));
+
+        assertThat(outcomes(free("0s"))).contains("ambiguous_name Read.me", "ambiguous_name read.me",
+                "ambiguous_name Twin/a", "ambiguous_name twin/b");
+        assertThat(folder.toFile().list()).containsExactlyInAnyOrder("Read.me", "read.me", "Twin", "twin", NOTE,
+                ".spillway-quarantine");
     }
 
     @Test

@@ -41,6 +41,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.Stream;
 
 /** Puts files back into a share on an SMB server, with their owners, ACLs, streams, times and flags. */
@@ -57,6 +59,8 @@ public final class SmbPutBack implements Transfer {
     private final Throttle throttle;
     private final PutBack putBack;
     private final FetchBudget memory = new FetchBudget();
+    /** A new folder takes no files until its draft is closed, and two workers would use the same draft. */
+    private final ReadWriteLock folders = new ReentrantReadWriteLock();
 
     /** @param share is closed with this transfer */
     public SmbPutBack(TransferRequest request, SmbTree share, Bucket bucket, Throttle throttle, ShareLedger ledger,
@@ -136,19 +140,17 @@ public final class SmbPutBack implements Transfer {
 
     /** Creates a missing folder, and those above it. Each has its owner and its ACL before it gets its name. */
     private void createFolders(String folder) throws IOException, ObjectStoreException {
-        Optional<FileStatus> existing = find(folder);
-        if (existing.isPresent()) {
-            if (existing.get().type() != FileStatus.FOLDER) {
-                throw new IOException(folder + " is a file or a link, not a folder");
+        folders.readLock().lock();
+        try {
+            if (hasFolder(folder)) {
+                return;
             }
-            return;
+        } finally {
+            folders.readLock().unlock();
         }
-        if (folder.isEmpty()) {
-            throw new NoSuchFileException(share.address().toString());
-        }
-        // The workers would use the same temporary name.
-        synchronized (this) {
-            if (find(folder).isEmpty()) {
+        folders.writeLock().lock();
+        try {
+            if (!hasFolder(folder)) {
                 createFolders(folder.substring(0, folder.lastIndexOf('/', folder.length() - 2) + 1));
                 Optional<ObjectKey> key = bucket.key(folder);
                 Optional<ObjectStat> stored = key.isPresent() ? bucket.current(key.get()) : Optional.empty();
@@ -157,7 +159,18 @@ public final class SmbPutBack implements Transfer {
                 }
                 putBack.recordCreated(folder);
             }
+        } finally {
+            folders.writeLock().unlock();
         }
+    }
+
+    /** Fails if the root is missing, or if something else has the folder's name. */
+    private boolean hasFolder(String folder) throws IOException {
+        Optional<FileStatus> existing = folder.isEmpty() ? Optional.of(share.stat("")) : find(folder);
+        if (existing.filter(entry -> entry.type() != FileStatus.FOLDER).isPresent()) {
+            throw new IOException(folder + " is a file or a link, not a folder");
+        }
+        return existing.isPresent();
     }
 
     @Override

@@ -215,7 +215,7 @@ final class FreeRun {
 
     private SafetyCheck newCheck(Share share, ShareFolder tree) {
         return new SafetyCheck(run.job(), share, tree, jobs.reads, jobs.offsite.apply(request.bucket()), clock,
-                run.throttle(), new Documents(share));
+                run.throttle(), new Documents(share), new CaseTwins(share.tree()));
     }
 
     private Excludes excludes() {
@@ -375,6 +375,8 @@ final class FreeRun {
             }
             forEachSafeFolder(files, (folder, members) -> quarantine.moveIn(run.job(), folder, members, share,
                     clock.instant(), advice.getOrDefault(folder, "")));
+            // A file whose move went unanswered may be in the quarantine, and must keep its entry.
+            requireShare();
             ledger.closeUnmoved(id, files);
             leaving.values().removeIf(members -> members.stream().anyMatch(CheckedFile::isSafe));
             for (String folder : leaving.keySet()) {

@@ -21,7 +21,9 @@ public enum Outcome {
     STRANDED("left in " + ShareNames.QUARANTINE + ", because their name is taken or their folder has changed; they may"
             + " hold the only copy of a change, so move them out by hand"),
     RECENTLY_ARRIVED("new on the share, whatever their times say; --idle 0s frees them too"),
-    PART_OF_DOCUMENT("parts of a repository, a package or a set of files, which stays whole");
+    PART_OF_DOCUMENT("parts of a repository, a package or a set of files, which stays whole"),
+    /** From format level 27. */
+    AMBIGUOUS_NAME("named like a neighbour but for case, which the server cannot tell apart; rename one of the two");
 
     private final String description;
 

@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  * @param tree the root of the share, or the job's folder in the quarantine
  */
 record SafetyCheck(FreeJob job, Share share, ShareFolder tree, BatchReads reads, OffsiteCopies offsite,
-        InstantSource clock, Throttle throttle, Documents documents) {
+        InstantSource clock, Throttle throttle, Documents documents, CaseTwins twins) {
     /** An operator who frees a share does not expect a rule to delete the last copy this soon. */
     static final Duration EXPIRY_HORIZON = Duration.ofDays(90);
     /** Files of a pack are read up to this long before or after their objects get their version IDs. */
@@ -39,6 +39,9 @@ record SafetyCheck(FreeJob job, Share share, ShareFolder tree, BatchReads reads,
         findObjects(CheckedFile.stillSafe(files));
         for (CheckedFile file : CheckedFile.stillSafe(files)) {
             documents.findDocumentOf(file.name()).ifPresent(what -> file.keepOnShare(Outcome.PART_OF_DOCUMENT, what));
+            if (share.isOnSmb() && !isInQuarantine()) {
+                checkName(file);
+            }
         }
         boolean keepsArrivals = !isInQuarantine() && !job.request().idle().isZero() && offsite.selectsByTime();
         CheckedFile.safeByFolder(files).forEach((name, members) -> {
@@ -83,6 +86,14 @@ record SafetyCheck(FreeJob job, Share share, ShareFolder tree, BatchReads reads,
         files.stream().filter(file -> !withProof.contains(file))
                 .forEach(file -> file.keepOnShare(Outcome.NOT_IN_TARGET, "its copy was not verified"));
         return proven.stream().filter(each -> each.file().isSafe()).toList();
+    }
+
+    private void checkName(CheckedFile file) {
+        try {
+            twins.findTwinIn(file.name()).ifPresent(twin -> file.keepOnShare(Outcome.AMBIGUOUS_NAME, twin));
+        } catch (IOException e) {
+            file.keepOnShare(e);
+        }
     }
 
     private boolean isInQuarantine() {
