@@ -1,8 +1,5 @@
 package io.spillway.demo;
 
-import io.spillway.cluster.api.file.FileTrees;
-import io.spillway.cluster.datadirectory.DataDirectory;
-import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
+import io.spillway.cluster.api.file.FileTrees;
+import io.spillway.cluster.datadirectory.DataDirectory;
+import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
 
 /**
  * The folder that a tour keeps everything in. A later tour replaces what an earlier one made there, and touches nothing
@@ -106,8 +107,6 @@ record DemoFolder(Path path) {
         return path.resolve("recovery-report.html");
     }
 
-    
-
     Path recoveryKey() {
         return path.resolve("recovery-key");
     }
@@ -128,7 +127,7 @@ record DemoFolder(Path path) {
     private List<Path> generatedPaths() {
         List<Path> made = new ArrayList<>(List.of(appliance(), cloud(), sample(), exported(), policy(), recoveryKey(),
                 log(), cloudLog("localstack"), cloudLog("b2_simulator"), cloudLog("azurite"),
-                surveyPage(), recoveryReport(),  cloudCredentials(), siteFolder(FIRST_SITE),
+                surveyPage(), recoveryReport(), cloudCredentials(), siteFolder(FIRST_SITE),
                 siteLog(FIRST_SITE),
                 siteFolder(SECOND_SITE),
                 siteLog(SECOND_SITE)));

@@ -1,10 +1,5 @@
 package io.spillway.demo;
 
-import io.spillway.admin.AdminClient;
-import io.spillway.admin.SurveyAnswer;
-import io.spillway.admin.SurveyAnswer.Scenario;
-import io.spillway.cluster.api.text.Plural;
-import io.spillway.transfer.ShareNames;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,13 +7,18 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.spillway.admin.AdminClient;
+import io.spillway.admin.SurveyAnswer;
+import io.spillway.admin.SurveyAnswer.Scenario;
+import io.spillway.cluster.api.text.Plural;
+import io.spillway.transfer.ShareNames;
+
 /**
  * Surveys, offloads, frees and puts back a copy of the user's files. It does not know where the originals are. It fails
  * unless the files that leave the copy are as many as the survey said, and all come back intact.
  */
 record OffloadTour(Terminal terminal, SingleNode node, ShareCopy share) implements Tour {
 
-    
     private static final int NOTE_LINES = 15;
 
     @Override
@@ -63,9 +63,10 @@ record OffloadTour(Terminal terminal, SingleNode node, ShareCopy share) implemen
     private void offload(Scenario cold) throws Exception {
         node.start();
         node.addEncryptedTarget();
-        
+
         terminal.showQuietly("node", "folder", "add", share.root());
-        terminal.printAndRun("bucket", "offload", share.root(), DemoPolicy.BUCKET, "--policy", terminal.folder().policy(),
+        terminal.printAndRun("bucket", "offload", share.root(), DemoPolicy.BUCKET, "--policy",
+                terminal.folder().policy(),
                 "--yes", "--wait");
         var tiered = ArchiveCheck.countTiered(appliance().s3());
         requireAsSurveyed(cold.files(), tiered.objects(), "files were offloaded");
@@ -74,11 +75,11 @@ record OffloadTour(Terminal terminal, SingleNode node, ShareCopy share) implemen
 
     private void free(Scenario cold) throws Exception {
         Narration narration = terminal.narration();
-        
+
         terminal.showQuietly("node", "folder", "add", "--free", share.root());
         narration.printParagraph("Files normally wait in a quarantine for a week; the tour skips that wait."
                 + " It also frees files that have only just arrived, and accepts what cannot matter for a copy.");
-        terminal.printAndRun("bucket", "free-source", share.root(), DemoPolicy.BUCKET, 
+        terminal.printAndRun("bucket", "free-source", share.root(), DemoPolicy.BUCKET,
                 "--grace", "0s", "--idle", "0s", "--accept", "access-times,hidden-attributes", "--yes", "--wait");
         List<Path> missing = share.listMissing();
         requireAsSurveyed(cold.files(), missing.size(), "files left the copy");
@@ -86,8 +87,6 @@ record OffloadTour(Terminal terminal, SingleNode node, ShareCopy share) implemen
         narration.printCommand(terminal.commands().formatCommand("head", "-" + NOTE_LINES, note));
         narration.printLine(Files.readString(note).lines().limit(NOTE_LINES).collect(Collectors.joining("\n")));
     }
-
-    
 
     private void requireAsSurveyed(long expected, long actual, String what) throws DemoException {
         if (expected != actual) {

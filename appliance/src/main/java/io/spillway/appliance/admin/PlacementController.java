@@ -1,5 +1,15 @@
 package io.spillway.appliance.admin;
 
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 import io.micronaut.core.annotation.Nullable;
 import io.micronaut.http.HttpStatus;
 import io.micronaut.http.annotation.Body;
@@ -39,15 +49,6 @@ import io.spillway.cluster.api.view.ClusterView.ObjectPlacement;
 import io.spillway.gateway.s3.auth.UrlPresigner;
 import io.spillway.keys.AccountKeys;
 import io.spillway.tier.engine.TieringEngine;
-import java.time.Clock;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
-import java.util.UUID;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Where the bytes of an object are. */
 @Controller("/v1/placement")

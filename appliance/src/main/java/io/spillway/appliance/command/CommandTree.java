@@ -1,5 +1,9 @@
 package io.spillway.appliance.command;
 
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
 import io.spillway.cli.access.AccountCommand;
 import io.spillway.cli.access.AdminKeyCommand;
 import io.spillway.cli.access.AuditLogCommand;
@@ -58,9 +62,6 @@ import io.spillway.cli.tiering.TargetAuditCommand;
 import io.spillway.cli.tiering.TargetCommand;
 import io.spillway.cli.tiering.TargetProbeCommand;
 import io.spillway.functions.runtime.ModuleCheck;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.UsageMessageSpec;

@@ -1,12 +1,5 @@
 package io.spillway.appliance.command;
 
-import io.spillway.admin.AdminClient.RefusedException;
-import io.spillway.admin.call.TransferCalls;
-import io.spillway.cli.common.ConsoleCommand;
-import io.spillway.cli.common.MomentConverter;
-import io.spillway.cluster.api.verdict.CopyClaims;
-import io.spillway.transfer.folder.AllowedFolders;
-import io.spillway.transfer.smb.SmbAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -15,6 +8,14 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.call.TransferCalls;
+import io.spillway.cli.common.ConsoleCommand;
+import io.spillway.cli.common.MomentConverter;
+import io.spillway.cluster.api.verdict.CopyClaims;
+import io.spillway.transfer.folder.AllowedFolders;
+import io.spillway.transfer.smb.SmbAddress;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

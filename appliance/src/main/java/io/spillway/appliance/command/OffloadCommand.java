@@ -1,12 +1,13 @@
 package io.spillway.appliance.command;
 
-import io.spillway.admin.call.TransferCalls;
-import io.spillway.cli.common.ConsoleCommand;
-import io.spillway.cluster.api.verdict.CopyClaims;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+
+import io.spillway.admin.call.TransferCalls;
+import io.spillway.cli.common.ConsoleCommand;
+import io.spillway.cluster.api.verdict.CopyClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -22,9 +23,10 @@ import picocli.CommandLine.Parameters;
                 "  spillway bucket offload /mnt/share archive --policy offload.yaml --wait",
                 "  spillway bucket offload /mnt/share archive --plan",
                 "  spillway bucket offload /mnt/share archive --every 7d --wait",
-"  spillway bucket offload smb://nas/projects archive --credentials nas.txt"})
+                "  spillway bucket offload smb://nas/projects archive --credentials nas.txt"})
 final class OffloadCommand extends ConsoleCommand implements Callable<Integer> {
-    @Parameters(index = "0", paramLabel = "DIR", description = "The share: smb://SERVER/SHARE[/FOLDER], or its mount on the appliance's machine.")
+    @Parameters(index = "0", paramLabel = "DIR",
+            description = "The share: smb://SERVER/SHARE[/FOLDER], or its mount on the appliance's machine.")
     private String source = "";
 
     @Parameters(index = "1", paramLabel = "BUCKET[/PREFIX]",

@@ -1,5 +1,19 @@
 package io.spillway.appliance.command;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.SurveyAnswer;
@@ -20,19 +34,6 @@ import io.spillway.transfer.TransferException;
 import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.smb.SmbAddress;
 import io.spillway.transfer.smb.SmbTree;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.Callable;
-import java.util.function.LongConsumer;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -46,7 +47,8 @@ import picocli.CommandLine.Parameters;
                 "  spillway policy survey /mnt/share --policy offload.yaml --json"})
 final class PolicySurveyCommand extends ConsoleCommand implements Callable<Integer> {
 
-    @Parameters(paramLabel = "DIR", description = "The share: smb://SERVER/SHARE[/FOLDER], or any folder of this machine.")
+    @Parameters(paramLabel = "DIR",
+            description = "The share: smb://SERVER/SHARE[/FOLDER], or any folder of this machine.")
     private String folder = "";
 
     @Option(names = "--policy", paramLabel = "FILE",

@@ -1,14 +1,15 @@
 package io.spillway.appliance.command;
 
-import io.spillway.admin.AdminClient.RefusedException;
-import io.spillway.admin.call.TransferCalls;
-import io.spillway.cli.common.ConsoleCommand;
-import io.spillway.cluster.api.verdict.CopyClaims;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Callable;
+
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.call.TransferCalls;
+import io.spillway.cli.common.ConsoleCommand;
+import io.spillway.cluster.api.verdict.CopyClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,7 +24,8 @@ final class PutBackCommand extends ConsoleCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "BUCKET[/PREFIX]", description = "Where the share was offloaded to.")
     private String source = "";
 
-    @Parameters(index = "1", paramLabel = "DIR", description = "The root of the share, or its smb:// address, as it was offloaded.")
+    @Parameters(index = "1", paramLabel = "DIR",
+            description = "The root of the share, or its smb:// address, as it was offloaded.")
     private String share = "";
 
     @Parameters(index = "2", arity = "0..1", paramLabel = "PATH",
@@ -34,8 +36,9 @@ final class PutBackCommand extends ConsoleCommand implements Callable<Integer> {
             description = "Allow a DIR other than the recorded share, as after the share has moved.")
     private boolean elsewhere;
 
-    @Option(names = "--all", description = "Also put back missing files that were offloaded but not freed, such as those"
-            + " that somebody has deleted.")
+    @Option(names = "--all",
+            description = "Also put back missing files that were offloaded but not freed, such as those"
+                    + " that somebody has deleted.")
     private boolean all;
 
     @Mixin

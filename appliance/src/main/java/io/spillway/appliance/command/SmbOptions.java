@@ -1,13 +1,14 @@
 package io.spillway.appliance.command;
 
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.cluster.api.text.TextFile;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.smb.SmbAddress;
 import io.spillway.transfer.smb.SmbCredentials;
-import java.nio.file.Path;
-import java.util.Map;
-import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The option of the commands that take an {@code smb://} address. */
@@ -27,7 +28,8 @@ final class SmbOptions {
             throw new RefusedException(String.valueOf(e.getMessage()));
         }
         if (file.isPresent()) {
-            throw new RefusedException("--credentials is for an address that begins with smb://; leave it out for a folder");
+            throw new RefusedException(
+                    "--credentials is for an address that begins with smb://; leave it out for a folder");
         }
         return Optional.empty();
     }

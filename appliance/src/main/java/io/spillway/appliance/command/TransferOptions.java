@@ -1,5 +1,22 @@
 package io.spillway.appliance.command;
 
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.Call;
@@ -24,22 +41,6 @@ import io.spillway.keys.MasterKey;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.smb.SmbAddress;
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
-import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -158,7 +159,8 @@ sealed class TransferOptions {
 
     void applyPolicy(Path file, PrintWriter err) throws Exception {
         if (planOnly) {
-            throw new RefusedException("--plan changes nothing, so it cannot apply a policy; leave out one of the two options");
+            throw new RefusedException(
+                    "--plan changes nothing, so it cannot apply a policy; leave out one of the two options");
         }
         PolicyCommand.applyFirst(file, confirmation, appliance, answer, err);
     }

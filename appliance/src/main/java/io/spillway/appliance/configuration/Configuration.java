@@ -1,9 +1,5 @@
 package io.spillway.appliance.configuration;
 
-import io.spillway.admin.ConfigurationAnswer.Setting;
-import io.spillway.cluster.placement.StoragePolicies;
-import io.spillway.gateway.s3.http.GatewayLimits;
-import io.spillway.identity.sso.SsoSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +7,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+
+import io.spillway.admin.ConfigurationAnswer.Setting;
+import io.spillway.cluster.placement.StoragePolicies;
+import io.spillway.gateway.s3.http.GatewayLimits;
+import io.spillway.identity.sso.SsoSettings;
 
 /**
  * Everything that an operator can set on an appliance.
@@ -20,7 +21,8 @@ import java.util.Optional;
  */
 public record Configuration(NodeConfiguration node, StoreConfiguration store, EncryptionConfiguration encryption,
         TierConfiguration tier,
-        S3Configuration s3, SwiftConfiguration swift, SelfServiceConfiguration selfService, AdminConfiguration admin, SsoSettings sso, LogConfiguration log,
+        S3Configuration s3, SwiftConfiguration swift, SelfServiceConfiguration selfService, AdminConfiguration admin,
+        SsoSettings sso, LogConfiguration log,
         TransferConfiguration transfer,
         BootstrapConfiguration bootstrap, Duration rpo, List<String> functionHosts, Optional<Path> authorities,
         List<Setting> settings) {
@@ -111,7 +113,8 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, En
                 NodeConfiguration node = NodeConfiguration.from(all);
                 return new Configuration(node, StoreConfiguration.from(all),
                         EncryptionConfiguration.from(all),
-                        TierConfiguration.from(all), S3Configuration.from(all), SwiftConfiguration.from(all), SelfServiceConfiguration.from(all),
+                        TierConfiguration.from(all), S3Configuration.from(all), SwiftConfiguration.from(all),
+                        SelfServiceConfiguration.from(all),
                         AdminConfiguration.from(all, node.data()),
                         SsoKeys.read(all),
                         LogConfiguration.from(all), TransferConfiguration.from(all), BootstrapConfiguration.from(all),

@@ -1,8 +1,11 @@
 package io.spillway.appliance.configuration;
 
-import static io.spillway.appliance.configuration.Key.Shape.FAMILY;
-import static io.spillway.appliance.configuration.Key.Shape.LIST;
-import static io.spillway.appliance.configuration.Key.Shape.SINGLE;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.spillway.appliance.configuration.NodeConfiguration.Profile;
 import io.spillway.cluster.api.name.ContainerName;
@@ -12,12 +15,10 @@ import io.spillway.cluster.conscience.NodeFacts;
 import io.spillway.cluster.conscience.Scoring.Score;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.placement.StoragePolicy;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
+
+import static io.spillway.appliance.configuration.Key.Shape.FAMILY;
+import static io.spillway.appliance.configuration.Key.Shape.LIST;
+import static io.spillway.appliance.configuration.Key.Shape.SINGLE;
 
 /**
  * Every key that the appliance knows, with its default. The table in {@code docs/reference/configuration.md} is made
@@ -304,7 +305,8 @@ final class Keys {
             LOG_AUDIT, LOG_FOLDER, LOG_MAX_SIZE);
 
     /** Lists all configuration keys in the order of the reference table. */
-    static final List<Key<?>> ALL = Stream.of(GENERAL, SsoKeys.ALL, SwiftConfiguration.KEYS, SelfServiceConfiguration.KEYS).flatMap(List::stream)
+    static final List<Key<?>> ALL = Stream
+            .of(GENERAL, SsoKeys.ALL, SwiftConfiguration.KEYS, SelfServiceConfiguration.KEYS).flatMap(List::stream)
             .toList();
 
     private Keys() {}

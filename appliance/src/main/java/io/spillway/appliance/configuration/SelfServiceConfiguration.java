@@ -1,11 +1,11 @@
 package io.spillway.appliance.configuration;
 
-import io.spillway.appliance.configuration.Configuration.ConfigurationException;
-import io.spillway.cluster.api.text.DataSize;
-import java.net.URL;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+
+import io.spillway.appliance.configuration.Configuration.ConfigurationException;
+import io.spillway.cluster.api.text.DataSize;
 
 /**
  * The page on which users get their freed files back, which is off unless it has an address.
@@ -28,7 +28,8 @@ public record SelfServiceConfiguration(Optional<HostPort> address, Optional<Stri
                     "write one line of up to 1,000 characters")),
             "", "Your own words for notes and for that page, such as whom to call.");
     private static final Key<DataSize> DAILY_BUDGET = new Key<>("self-service.daily-budget", Key.Shape.SINGLE,
-            ValueType.SIZE, "100GiB", "The most that all users together put back in a day, which begins at midnight UTC.");
+            ValueType.SIZE, "100GiB",
+            "The most that all users together put back in a day, which begins at midnight UTC.");
     private static final Key<DataSize> MIN_FREE = new Key<>("self-service.min-free", Key.Shape.SINGLE, ValueType.SIZE,
             "10GiB", "The free space that a user's put-back must leave on the share.");
 
@@ -36,7 +37,8 @@ public record SelfServiceConfiguration(Optional<HostPort> address, Optional<Stri
 
     public SelfServiceConfiguration {
         if (url.isEmpty() && address.filter(at -> Set.of("0.0.0.0", "::", "[::]").contains(at.host())).isPresent()) {
-            throw new IllegalArgumentException(ADDRESS.name() + " names no host that a link could have; set " + URL.name());
+            throw new IllegalArgumentException(
+                    ADDRESS.name() + " names no host that a link could have; set " + URL.name());
         }
     }
 

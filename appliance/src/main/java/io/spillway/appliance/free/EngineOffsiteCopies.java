@@ -1,5 +1,15 @@
 package io.spillway.appliance.free;
 
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -33,15 +43,6 @@ import io.spillway.transfer.free.CheckedFile;
 import io.spillway.transfer.free.OffsiteCopies;
 import io.spillway.transfer.free.Outcome;
 import io.spillway.transfer.free.ProvenFile;
-import java.io.IOException;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Judges a bucket's objects by the records of the directory, its policies, and the evidence of its targets. */
 public final class EngineOffsiteCopies implements OffsiteCopies {

@@ -1,5 +1,11 @@
 package io.spillway.appliance.free;
 
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.api.format.FormatLevel;
@@ -17,11 +23,6 @@ import io.spillway.transfer.free.FreeJob;
 import io.spillway.transfer.free.FreeJobs;
 import io.spillway.transfer.free.FreeRequest;
 import io.spillway.transfer.smb.SmbShares;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks a request to free a share, and creates its job. */
@@ -59,8 +60,8 @@ public record FreeRequests(FreeJobs jobs, TransferRequests transfers, Rehearsals
                 .account();
         String path = TransferRequests.requireField("folder", wanted.folder());
         var request = new FreeRequest(SmbShares.isNamed(path, wanted.credentials())
- ? jobs.access().smb().admit(namespace, path, wanted.credentials())
- : jobs.access().admit(path, transfers.verifyFolderGrant(wanted.grant(), path)),
+                ? jobs.access().smb().admit(namespace, path, wanted.credentials())
+                : jobs.access().admit(path, transfers.verifyFolderGrant(wanted.grant(), path)),
                 account, bucket,
                 TransferRequests.validatePrefix(wanted.prefix()), TransferRequests.validateExcludes(wanted.exclude()),
                 parseDuration("grace", Objects.requireNonNullElse(wanted.grace(), DEFAULT_GRACE)),

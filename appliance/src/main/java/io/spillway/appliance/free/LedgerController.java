@@ -1,5 +1,9 @@
 package io.spillway.appliance.free;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
 import io.micronaut.http.HttpResponse;
 import io.micronaut.http.HttpStatus;
 import io.micronaut.http.annotation.Body;
@@ -29,9 +33,6 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.verdict.ShareClaims;
 import io.spillway.transfer.TransferException.Refused;
 import io.spillway.transfer.bucket.VersionScan;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Shows which versions are the only copies of freed files. */

@@ -1,5 +1,11 @@
 package io.spillway.appliance.free;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
 import io.spillway.appliance.recovery.RecoveryTestJob;
 import io.spillway.appliance.recovery.RecoveryTestJobs;
 import io.spillway.cluster.api.change.ContainerRef;
@@ -11,11 +17,6 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.line.pace.Throttle;
 import io.spillway.tiering.keys.Rehearsals;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.Supplier;
 
 /** Shows that a bucket can be restored from a target, by an operator's receipt or by the appliance's own recovery test. */
 public record RecoveryProof(Rehearsals rehearsals, Supplier<RecoveryTestJobs> tests, FormatLevels levels) {
@@ -47,7 +48,9 @@ public record RecoveryProof(Rehearsals rehearsals, Supplier<RecoveryTestJobs> te
                     return Optional.empty();
                 }
                 gap = "recovery test " + test.id() + test.failure().map(" has failed: "::concat)
-                        .orElse(test.state() == JobState.DONE ? " had no budget for this bucket" : " is " + test.state().label());
+                        .orElse(test.state() == JobState.DONE
+                                ? " had no budget for this bucket"
+                                : " is " + test.state().label());
             } catch (JobRefusedException e) {
                 gap = String.valueOf(e.getMessage());
             }
@@ -60,7 +63,8 @@ public record RecoveryProof(Rehearsals rehearsals, Supplier<RecoveryTestJobs> te
         return last != null && last.failures() == 0 && last.versions() > 0 && last.at().isAfter(planned.minus(MAX_AGE))
                 && tests.get().list().stream().filter(test -> test.target().equals(target) && test.state().isOver()
                         && test.state() != JobState.CANCELLED).findFirst()
-                        .filter(test -> test.state() == JobState.DONE && test.findings().backupFailures().isEmpty()).isPresent();
+                        .filter(test -> test.state() == JobState.DONE && test.findings().backupFailures().isEmpty())
+                        .isPresent();
     }
 
     /** Returns an ended or paused test that began after the plan. A test that was running at the plan may have missed the bucket. */

@@ -1,13 +1,14 @@
 package io.spillway.appliance.metrics;
 
+import java.time.InstantSource;
+import java.util.Map;
+
 import io.micrometer.core.instrument.Tags;
 import io.spillway.appliance.selfservice.DailyUse;
 import io.spillway.transfer.Tally.Amount;
 import io.spillway.transfer.free.FreeJobs;
 import io.spillway.transfer.free.FreeProgress.Total;
 import io.spillway.transfer.free.FreedSpace;
-import java.time.InstantSource;
-import java.util.Map;
 
 /** The space that was freed on shares, and the space that waits in their quarantines. */
 final class FreeMetrics {
@@ -19,7 +20,8 @@ final class FreeMetrics {
                 Map.of(Tags.empty(), freed.objects()));
         gauges.set("share.freed.bytes", "The size of the files that were deleted from shares and not put back.",
                 Map.of(Tags.empty(), freed.bytes()));
-        gauges.set("share.self.service.bytes", "The size of the files that users have put back themselves since midnight UTC.",
+        gauges.set("share.self.service.bytes",
+                "The size of the files that users have put back themselves since midnight UTC.",
                 Map.of(Tags.empty(), new DailyUse(jobs.stateStore(), clock).bytes()));
         gauges.set("share.quarantined.bytes", "The size of the files that open jobs hold in the quarantines of shares.",
                 Map.of(Tags.empty(), jobs.list().stream().filter(job -> !job.state().isOver())

@@ -1,13 +1,14 @@
 package io.spillway.appliance.selfservice;
 
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.StateStore;
-import io.spillway.cluster.api.state.RowCodec;
-import io.spillway.cluster.api.state.RowLayout;
 import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
+
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.StateStore;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
 
 /** The bytes that users have asked to be put back since midnight UTC. */
 public record DailyUse(StateStore state, InstantSource clock) {

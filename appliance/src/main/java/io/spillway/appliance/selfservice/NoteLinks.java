@@ -1,15 +1,5 @@
 package io.spillway.appliance.selfservice;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.digest.Digests;
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.ContainerDocuments;
-import io.spillway.cluster.directory.ContainerEntries;
-import io.spillway.cluster.directory.command.Cbor;
-import io.spillway.transfer.TransferException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -20,6 +10,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import javax.crypto.spec.SecretKeySpec;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.digest.Digests;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.ContainerDocuments;
+import io.spillway.cluster.directory.ContainerEntries;
+import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.transfer.TransferException;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * Signs, verifies and revokes the links of notes. The key and the revocations are a document of the bucket, so a link lasts
@@ -75,7 +76,8 @@ public record NoteLinks(ContainerEntries containers, ContainerDocuments document
                     .filter(signer -> MessageDigest.isEqual(signatureOf(parts[0], signer).getBytes(UTF_8),
                             parts[1].getBytes(UTF_8)))
                     .map(signer -> new Link(place, signer.revocations.entrySet().stream().anyMatch(
-                            each -> each.getValue() > serial && (place.prefix + place.folder).startsWith(each.getKey()))));
+                            each -> each.getValue() > serial
+                                    && (place.prefix + place.folder).startsWith(each.getKey()))));
         } catch (IllegalArgumentException | ObjectStoreException.NoSuchContainer _) {
             return Optional.empty();
         }
@@ -90,7 +92,8 @@ public record NoteLinks(ContainerEntries containers, ContainerDocuments document
         Set<String> revoked = find(bucket).orElseThrow(() -> new TransferException.Refused(
                 "no note of bucket " + bucket.localName() + " has a link")).revocations.keySet();
         if (revoked.stream().filter(other -> !other.startsWith(folder)).count() >= MAX_REVOCATIONS) {
-            throw new TransferException.Refused("the links of " + MAX_REVOCATIONS + " folders of this bucket are revoked,"
+            throw new TransferException.Refused("the links of " + MAX_REVOCATIONS
+                    + " folders of this bucket are revoked,"
                     + " which is the limit; revoke a folder that contains several of them, or the whole bucket");
         }
         Signer _ = update(bucket, signer -> {
@@ -102,7 +105,8 @@ public record NoteLinks(ContainerEntries containers, ContainerDocuments document
     }
 
     private ContainerRef refOf(ContainerName bucket) throws ObjectStoreException {
-        return containers.findContainer(bucket).orElseThrow(() -> new ObjectStoreException.NoSuchContainer(bucket)).ref();
+        return containers.findContainer(bucket).orElseThrow(() -> new ObjectStoreException.NoSuchContainer(bucket))
+                .ref();
     }
 
     private Optional<Signer> find(ContainerName bucket) throws ObjectStoreException {
@@ -131,6 +135,8 @@ public record NoteLinks(ContainerEntries containers, ContainerDocuments document
 
     private static String signatureOf(String fields, Signer signer) {
         return ENCODER.encodeToString(Arrays.copyOf(
-                Digests.hmac(new SecretKeySpec(signer.key.getBytes(UTF_8), "HmacSHA256")).doFinal(fields.getBytes(UTF_8)), SIGNATURE_BYTES));
+                Digests.hmac(new SecretKeySpec(signer.key.getBytes(UTF_8), "HmacSHA256"))
+                        .doFinal(fields.getBytes(UTF_8)),
+                SIGNATURE_BYTES));
     }
 }

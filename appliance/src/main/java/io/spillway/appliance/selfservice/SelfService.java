@@ -1,6 +1,15 @@
 package io.spillway.appliance.selfservice;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 import io.spillway.admin.AuditAnswer;
 import io.spillway.appliance.configuration.SelfServiceConfiguration;
@@ -25,18 +34,10 @@ import io.spillway.transfer.free.FreeJobs;
 import io.spillway.transfer.free.ShareLedger;
 import io.spillway.transfer.job.CopyAssessment;
 import io.spillway.transfer.job.TransferJob;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Base64;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Answers the requests of the self-service page on the leader. */
 public final class SelfService {
@@ -78,7 +79,8 @@ public final class SelfService {
         }
     }
 
-    public SelfService(SelfServiceConfiguration configuration, NoteLinks links, TransferRequests transfers, FreeJobs freeJobs,
+    public SelfService(SelfServiceConfiguration configuration, NoteLinks links, TransferRequests transfers,
+            FreeJobs freeJobs,
             DailyUse use, Consumer<AuditAnswer.Change> audit) {
         this.configuration = configuration;
         this.links = links;
@@ -94,7 +96,8 @@ public final class SelfService {
             if (link == null) {
                 return fail(404, "This link is not valid. Copy the whole line from the note in your folder.");
             }
-            Optional<TransferJob> job = request.job.flatMap(transfers.jobs()::find).filter(it -> isFor(link.place(), it));
+            Optional<TransferJob> job = request.job.flatMap(transfers.jobs()::find)
+                    .filter(it -> isFor(link.place(), it));
             if (!link.revoked() && request.file.isEmpty() && job.filter(it -> !it.state().isOver()).isPresent()) {
                 // The page asks every second, and names no file, so this is not audited.
                 return new Reply(200, newPage(link.place(), Optional.empty(), job.map(SelfService::describeProgress),
@@ -129,7 +132,8 @@ public final class SelfService {
         } catch (Declined e) {
             reply = fail(e.status, String.valueOf(e.getMessage()));
         } finally {
-            audit.accept(AuditLog.write("link of a note", request.file.isEmpty() ? "self-service list" : "self-service put-back",
+            audit.accept(AuditLog.write("link of a note",
+                    request.file.isEmpty() ? "self-service list" : "self-service put-back",
                     subject, reply.status, request.client));
         }
         return reply;
@@ -155,7 +159,8 @@ public final class SelfService {
             return new FolderPage.File(name, encode(name), version.size(),
                     FileMetadata.time(version.attributes().metadata(), "mtime"));
         }).toList();
-        return new Reply(200, newPage(place, problem, Optional.empty(), files, last.map(key -> encode(key.substring(start)))));
+        return new Reply(200,
+                newPage(place, problem, Optional.empty(), files, last.map(key -> encode(key.substring(start)))));
     }
 
     /** Starts the put-back of one file, or of all if the name is empty, and returns the job. A second click joins it. */
@@ -188,7 +193,8 @@ public final class SelfService {
         }
     }
 
-    private String start(TransferJob created) throws Declined, JobRefusedException, ObjectStoreException, TransferException {
+    private String start(TransferJob created)
+            throws Declined, JobRefusedException, ObjectStoreException, TransferException {
         TransferJob job = awaitPlan(created);
         try {
             if (job.state() != JobState.READY) {
@@ -232,24 +238,29 @@ public final class SelfService {
         String path = job.request().putBackPath().orElse("");
         return job.request().has(Option.ONE_FOLDER) && job.request().bucket().equals(place.bucket())
                 && job.request().prefix().equals(place.prefix()) && job.request().destination().equals(place.share())
-                && (place.folder().equals(path.substring(0, path.lastIndexOf('/') + 1)) || place.folder().equals(path + "/"));
+                && (place.folder().equals(path.substring(0, path.lastIndexOf('/') + 1))
+                        || place.folder().equals(path + "/"));
     }
 
     private static String describeProgress(TransferJob job) {
-        return "Putting back: %,d of %s.".formatted(job.progress().of(TransferJob.Phase.COPY).get(Tally.Count.COPIED).objects(),
+        return "Putting back: %,d of %s.".formatted(
+                job.progress().of(TransferJob.Phase.COPY).get(Tally.Count.COPIED).objects(),
                 Plural.count(job.toCopy().objects(), "file"));
     }
 
     /** The job's own messages are for operators, and may name other places. */
     private static Optional<String> describeFailure(TransferJob job) {
         if (!CopyAssessment.of(job, Instant.now()).holds()) {
-            return Optional.of("Not every file could be put back as it was. Please ask your helpdesk about job " + job.id() + ".");
+            return Optional.of(
+                    "Not every file could be put back as it was. Please ask your helpdesk about job " + job.id() + ".");
         }
-        return Optional.of("Another file of the same name is in the folder, and was left as it is. Rename it, and try again.")
+        return Optional
+                .of("Another file of the same name is in the folder, and was left as it is. Rename it, and try again.")
                 .filter(_ -> job.found().containsKey(Finding.Kind.KEPT));
     }
 
-    private String newPage(Place place, Optional<String> problem, Optional<String> progress, List<FolderPage.File> files,
+    private String newPage(Place place, Optional<String> problem, Optional<String> progress,
+            List<FolderPage.File> files,
             Optional<String> next) {
         String path = (place.share() + "/" + place.folder()).replaceFirst("/$", "");
         return new FolderPage(path.substring(path.lastIndexOf('/') + 1), problem, progress, files, next,

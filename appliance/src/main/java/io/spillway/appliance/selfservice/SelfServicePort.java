@@ -1,16 +1,5 @@
 package io.spillway.appliance.selfservice;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
-import io.spillway.cluster.directory.command.Cbor;
-import io.spillway.gateway.s3.body.BodyReader;
-import io.spillway.gateway.s3.error.S3Exception;
-import io.spillway.gateway.s3.http.Frontend;
-import io.spillway.gateway.s3.operation.S3Response;
-import io.spillway.gateway.s3.request.RequestHead;
-import io.spillway.membership.NodeRoutes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,6 +11,18 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+
+import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
+import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.gateway.s3.body.BodyReader;
+import io.spillway.gateway.s3.error.S3Exception;
+import io.spillway.gateway.s3.http.Frontend;
+import io.spillway.gateway.s3.operation.S3Response;
+import io.spillway.gateway.s3.request.RequestHead;
+import io.spillway.membership.NodeRoutes;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** The listener of the self-service page. It knows one route, whose requests it hands to the leader. */
 public final class SelfServicePort implements Frontend {
@@ -41,7 +42,8 @@ public final class SelfServicePort implements Frontend {
     public SelfServicePort(SelfService service, NodeRoutes routes) {
         this.service = service;
         this.routes = routes;
-        routes.register(NODE_ROUTE, request -> Cbor.encode(service.answer(Cbor.decode(request, SelfService.Request.class))));
+        routes.register(NODE_ROUTE,
+                request -> Cbor.encode(service.answer(Cbor.decode(request, SelfService.Request.class))));
     }
 
     @Override
@@ -51,13 +53,16 @@ public final class SelfServicePort implements Frontend {
             return Routed.withFixedResponse(AccountPrincipal.ANONYMOUS,
                     toResponse(service.fail(404, "Open the link of the note in your folder.")));
         }
-        return new Routed(AccountPrincipal.ANONYMOUS, Optional.empty(), Optional.empty(), Optional.empty(), (body, _) -> {
-            Optional<String> file = head.method().equals("POST") ? readButton(body) : Optional.empty();
-            return toResponse(head.method().equals("POST") && file.isEmpty()
-                    ? service.fail(400, "This request is not one of the page's. Open the link of the note again.")
-                    : askLeader(new SelfService.Request(path.substring(PATH.length()), file, head.query().get("after"),
-                            head.query().get("job"), client.getHostAddress())));
-        });
+        return new Routed(AccountPrincipal.ANONYMOUS, Optional.empty(), Optional.empty(), Optional.empty(),
+                (body, _) -> {
+                    Optional<String> file = head.method().equals("POST") ? readButton(body) : Optional.empty();
+                    return toResponse(head.method().equals("POST") && file.isEmpty()
+                            ? service.fail(400,
+                                    "This request is not one of the page's. Open the link of the note again.")
+                            : askLeader(new SelfService.Request(path.substring(PATH.length()), file,
+                                    head.query().get("after"),
+                                    head.query().get("job"), client.getHostAddress())));
+                });
     }
 
     private static Optional<String> readButton(BodyReader body) throws IOException {
@@ -65,7 +70,8 @@ public final class SelfServicePort implements Frontend {
         while (form.hasRemaining() && body.read(form) >= 0) {
             // One read may bring less than there is.
         }
-        return Optional.of(FORM.matcher(US_ASCII.decode(form.flip()))).filter(Matcher::matches).map(match -> match.group(1));
+        return Optional.of(FORM.matcher(US_ASCII.decode(form.flip()))).filter(Matcher::matches)
+                .map(match -> match.group(1));
     }
 
     private SelfService.Reply askLeader(SelfService.Request request) {

@@ -1,5 +1,12 @@
 package io.spillway.appliance.survey;
 
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.function.LongConsumer;
+
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.SurveyAnswer;
@@ -20,12 +27,6 @@ import io.spillway.transfer.TransferException.Refused;
 import io.spillway.transfer.TransferRequest.Folder;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.smb.SmbShares;
-import java.time.Instant;
-import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.UUID;
-import java.util.function.LongConsumer;
 
 /** Runs surveys of the folders that imports may read. A survey that is interrupted starts again from the beginning. */
 public final class SurveyJobs extends JobRunner<SurveyJob> {

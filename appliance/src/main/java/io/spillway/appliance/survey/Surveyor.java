@@ -1,5 +1,17 @@
 package io.spillway.appliance.survey;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
+
 import io.spillway.admin.SurveyAnswer;
 import io.spillway.admin.SurveyAnswer.Group;
 import io.spillway.admin.SurveyAnswer.Scenario;
@@ -20,17 +32,6 @@ import io.spillway.transfer.smb.SmbTree;
 import io.spillway.transfer.survey.FileSum;
 import io.spillway.transfer.survey.Share;
 import io.spillway.transfer.survey.ShareSurvey;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.Function;
-import java.util.function.LongConsumer;
-import java.util.stream.IntStream;
 
 /** Validates a survey's request, walks the share and prices what is due. */
 public final class Surveyor {

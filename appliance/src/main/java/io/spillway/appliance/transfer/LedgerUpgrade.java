@@ -1,5 +1,10 @@
 package io.spillway.appliance.transfer;
 
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
 import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.format.FormatLevel;
@@ -12,10 +17,6 @@ import io.spillway.transfer.free.FreeJobs;
 import io.spillway.transfer.free.FreedSpace;
 import io.spillway.transfer.free.LedgerMigration;
 import io.spillway.transfer.job.TransferJobs;
-import java.io.IOException;
-import java.time.Duration;
-import java.util.Optional;
-import java.util.function.BooleanSupplier;
 
 /** Migrates each share that format 26 freed, once the cluster has level 27. An alarm lasts until that has succeeded. */
 public record LedgerUpgrade(TransferJobs transfers, FreeJobs jobs, RegistryDirectory directory, BooleanSupplier leads,
@@ -50,7 +51,8 @@ public record LedgerUpgrade(TransferJobs transfers, FreeJobs jobs, RegistryDirec
         }
         return LedgerMigration.isDone(jobs, share) || share.freed().objects() == 0
                 ? Optional.empty()
-                : Optional.of("the prefix of its files in bucket " + share.bucket().localName() + " is no longer known; run"
-                        + " the put-back command of one of its notes with --plan");
+                : Optional.of(
+                        "the prefix of its files in bucket " + share.bucket().localName() + " is no longer known; run"
+                                + " the put-back command of one of its notes with --plan");
     }
 }

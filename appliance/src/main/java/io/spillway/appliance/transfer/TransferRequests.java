@@ -1,5 +1,22 @@
 package io.spillway.appliance.transfer;
 
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.AllowedFoldersAnswer;
 import io.spillway.cluster.api.format.FormatLevel;
@@ -29,22 +46,6 @@ import io.spillway.transfer.job.TransferJobs;
 import io.spillway.transfer.job.Transfers;
 import io.spillway.transfer.s3.S3Source;
 import io.spillway.transfer.smb.SmbShares;
-import java.io.IOException;
-import java.net.URI;
-import java.net.URISyntaxException;
-import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.EnumSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks what the API is asked to import or export, and creates the job. */
@@ -257,7 +258,8 @@ public final class TransferRequests {
     /** Plans the put-back of one freed file, or of those of one folder, for a user who has the folder's link. */
     public TransferJob planForLink(ContainerName bucket, String prefix, String share, String path)
             throws Refused, JobRefusedException, ObjectStoreException {
-        return plan(bucket.namespace(), new WantedPutBack(bucket.localName(), prefix, share, path, null, null, null, null, null, null),
+        return plan(bucket.namespace(),
+                new WantedPutBack(bucket.localName(), prefix, share, path, null, null, null, null, null, null),
                 Set.of(Option.ONE_FOLDER));
     }
 
@@ -270,12 +272,13 @@ public final class TransferRequests {
         String folder = requireField("folder", wanted.folder());
         var route = new Route.ToFolder(
                 SmbShares.isNamed(folder, wanted.credentials())
- ? transfers.smb().admit(namespace, folder, wanted.credentials())
- : transfers.putBackDestinations().admit(folder, verifyFolderGrant(wanted.grant(), folder)));
+                        ? transfers.smb().admit(namespace, folder, wanted.credentials())
+                        : transfers.putBackDestinations().admit(folder, verifyFolderGrant(wanted.grant(), folder)));
         String path = normalizePath(Objects.requireNonNullElse(wanted.path(), ""));
         boolean hasLedger = directory.levels().current().isAtLeast(FormatLevel.V27);
         Set<Option> options = EnumSet.of(Option.ELSEWHERE, Option.ALL_FILES);
-        options.removeIf(option -> !hasLedger || !isSet(option == Option.ELSEWHERE ? wanted.elsewhere() : wanted.all()));
+        options.removeIf(
+                option -> !hasLedger || !isSet(option == Option.ELSEWHERE ? wanted.elsewhere() : wanted.all()));
         options.addAll(given);
         // The ledger says where each freed file came from, but knows nothing of other files.
         if (!isSet(wanted.elsewhere()) && (!hasLedger || isSet(wanted.all()))) {
@@ -290,7 +293,8 @@ public final class TransferRequests {
         }
         return jobs.plan(
                 new TransferRequest(route, account, bucket, validatePrefix(wanted.prefix()),
-                        validateExcludes(wanted.exclude()), options, Optional.empty(), Optional.of(path), Set.of(), Optional.empty()),
+                        validateExcludes(wanted.exclude()), options, Optional.empty(), Optional.of(path), Set.of(),
+                        Optional.empty()),
                 Map.of(), validateRate(wanted.rate()));
     }
 

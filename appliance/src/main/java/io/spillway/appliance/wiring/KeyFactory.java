@@ -1,5 +1,11 @@
 package io.spillway.appliance.wiring;
 
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.List;
+
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.node.NodeFolders;
@@ -27,11 +33,6 @@ import io.spillway.tiering.targets.admin.KeyRotation;
 import io.spillway.transfer.job.JobStore;
 import io.spillway.transfer.smb.SmbShares;
 import jakarta.inject.Singleton;
-import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.security.SecureRandom;
-import java.time.Clock;
-import java.util.List;
 
 /** Assembles the master key and the stores whose secrets it seals. */
 @Factory

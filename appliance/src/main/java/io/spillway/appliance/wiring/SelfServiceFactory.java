@@ -1,5 +1,11 @@
 package io.spillway.appliance.wiring;
 
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.Optional;
+
 import io.micronaut.context.BeanProvider;
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.admin.ClusterAudit;
@@ -17,11 +23,6 @@ import io.spillway.membership.ClusterMembership;
 import io.spillway.transfer.free.FreeJobs;
 import io.spillway.transfer.free.NoteAdvice;
 import jakarta.inject.Singleton;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.security.SecureRandom;
-import java.time.Clock;
-import java.util.Optional;
 
 /** Opens the port on which users get freed files back, if it has an address. */
 @Factory
@@ -43,7 +44,8 @@ final class SelfServiceFactory {
         }
         try {
             // The request log must not get the links, which are as good as passwords.
-            int bound = gateway.listen(new InetSocketAddress(address.host(), address.port()), port.get(), _ -> {}).getPort();
+            int bound = gateway.listen(new InetSocketAddress(address.host(), address.port()), port.get(), _ -> {})
+                    .getPort();
             boolean secure = configuration.s3().tls().isPresent();
             Listeners.warnOfPlainHttp("self-service", address, secure);
             return new Listener(Optional.of(configuration.selfService().url()
@@ -55,7 +57,8 @@ final class SelfServiceFactory {
     }
 
     @Singleton
-    SelfServicePort port(Configuration configuration, ClusterNode cluster, ClusterMembership membership, NoteLinks links,
+    SelfServicePort port(Configuration configuration, ClusterNode cluster, ClusterMembership membership,
+            NoteLinks links,
             TransferRequests transfers, FreeJobs freeJobs, BeanProvider<ClusterAudit> audit, Clock clock) {
         return new SelfServicePort(new SelfService(configuration.selfService(), links, transfers, freeJobs,
                 new DailyUse(cluster.directory().stateStore(), clock), change -> audit.get().replicate(change)),
@@ -69,7 +72,9 @@ final class SelfServiceFactory {
             String link = start.isEmpty()
                     ? ""
                     : "To get these files back yourself, open this link:\n" + start.get()
-                            + links.sign(new NoteLinks.Place(ledger.bucket(), ledger.prefix(), ledger.address(), folder)) + "\n";
+                            + links.sign(
+                                    new NoteLinks.Place(ledger.bucket(), ledger.prefix(), ledger.address(), folder))
+                            + "\n";
             return link + configuration.selfService().helpdesk().map(words -> words + "\n").orElse("");
         };
     }

@@ -1,5 +1,12 @@
 package io.spillway.appliance.wiring;
 
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
 import io.micronaut.context.BeanProvider;
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
@@ -45,12 +52,6 @@ import io.spillway.transfer.job.TransferJobs;
 import io.spillway.transfer.job.Transfers;
 import io.spillway.transfer.smb.SmbShares;
 import jakarta.inject.Singleton;
-import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Clock;
-import java.util.List;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Assembles imports and exports. */
 @Factory
@@ -89,7 +90,7 @@ final class TransferFactory {
         var transfers = new Transfers(cluster.store(), cluster.imports(), cluster.batchReads(), tiering,
                 allowedFolders(TransferConfiguration.IMPORT_FOLDERS, configuration.transfer().importFolders(), own),
                 allowedFolders(TransferConfiguration.EXPORT_FOLDERS, configuration.transfer().exportFolders(), own),
- smb, freeJobs,
+                smb, freeJobs,
                 // Two jobs together take at most half of the store's write buffers.
                 switch (configuration.node().profile()) {
                     case SMALL -> 16;
@@ -120,7 +121,8 @@ final class TransferFactory {
         StateStore state = cluster.directory().stateStore();
         return shutdown.add("free-source jobs", new FreeJobs(cluster.store(), cluster.batchReads(), cluster.ledger(),
                 cluster.directory().levels(), advice,
-                bucket -> new EngineOffsiteCopies(bucket, cluster.directory(), cluster.store(), engine, tiering, recovery),
+                bucket -> new EngineOffsiteCopies(bucket, cluster.directory(), cluster.store(), engine, tiering,
+                        recovery),
                 access,
                 new SafeLists(configuration.node().data().resolve("safe-lists")), new FreedSpace(state),
                 new JobRunner.Host(state, cluster.directory()::isLeader, clock), random));

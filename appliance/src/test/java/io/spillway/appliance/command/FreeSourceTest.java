@@ -1,26 +1,5 @@
 package io.spillway.appliance.command;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import io.spillway.admin.AdminClient;
-import io.spillway.admin.Call;
-import io.spillway.admin.TransferAnswer;
-import io.spillway.admin.WorkState;
-import io.spillway.admin.call.FreeCalls;
-import io.spillway.admin.call.TransferCalls;
-import io.spillway.admin.free.FreeJobAnswer;
-import io.spillway.admin.free.FreedSpaceAnswer;
-import io.spillway.admin.free.LedgerAnswer;
-import io.spillway.appliance.configuration.Configuration;
-import io.spillway.appliance.wiring.Appliance;
-import io.spillway.appliance.wiring.ChangingTree;
-import io.spillway.cli.common.ExitCode;
-import io.spillway.cluster.api.account.CredentialsFile;
-import io.spillway.cluster.datadirectory.AdminToken;
-import io.spillway.transfer.ShareNames;
-import io.spillway.transfer.folder.FileAcls;
-import io.spillway.transfer.folder.Xattrs;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
@@ -44,6 +23,25 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+
+import io.spillway.admin.AdminClient;
+import io.spillway.admin.Call;
+import io.spillway.admin.TransferAnswer;
+import io.spillway.admin.WorkState;
+import io.spillway.admin.call.FreeCalls;
+import io.spillway.admin.call.TransferCalls;
+import io.spillway.admin.free.FreeJobAnswer;
+import io.spillway.admin.free.FreedSpaceAnswer;
+import io.spillway.admin.free.LedgerAnswer;
+import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.wiring.Appliance;
+import io.spillway.appliance.wiring.ChangingTree;
+import io.spillway.cli.common.ExitCode;
+import io.spillway.cluster.api.account.CredentialsFile;
+import io.spillway.cluster.datadirectory.AdminToken;
+import io.spillway.transfer.ShareNames;
+import io.spillway.transfer.folder.FileAcls;
+import io.spillway.transfer.folder.Xattrs;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,6 +54,9 @@ import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Frees real folders through the commands of one appliance, whose clock the tests advance. */
 @Isolated
@@ -148,7 +149,8 @@ class FreeSourceTest {
                 "a/touched", "a/same-time", "a/chmod", "a/read", "a/open", "a/linked", "a/excluded", "a/written-later",
                 "a/open-later", "a/expires", "a/expires-later");
         assertThat(share.resolve("a/written-later")).hasBinaryContent(changed);
-        assertThat(call(FreeCalls.ledger(Map.of("bucket", bucket))).files()).extracting(LedgerAnswer.FreedFileEntry::key)
+        assertThat(call(FreeCalls.ledger(Map.of("bucket", bucket))).files())
+                .extracting(LedgerAnswer.FreedFileEntry::key)
                 .as("the files that have returned have no entries")
                 .containsExactly("a/-odd\n%name", "a/gone", "a/large", "renamed/file");
         assertThat(call(FreeCalls.freedSpace()))
@@ -211,7 +213,7 @@ class FreeSourceTest {
         assertThat(runFree().err()).contains("DELETED", "--yes");
 
         saveRecoveryKey(succeed("key", "recovery", "rotate", "--yes"));
-        
+
         assertThat(run("bucket", "free-source", share, bucket, "--yes", "--rehearsal", former).err())
                 .contains("fits no target");
         assertThat(share.toFile().list()).containsExactly("file");
@@ -382,13 +384,15 @@ class FreeSourceTest {
         applyPolicy("  - { name: delete, when: 'object.key != \"2015/by-client\"', then: { expire: {} } }\n"
                 + "  - { name: versions, when: 'object.noncurrentAge >= days(0)', then: { expire: {} } }\n");
         try (S3Client s3 = openS3()) {
-            Runnable destroy = () -> s3.deleteObject(delete -> delete.bucket(bucket).key("2015/by-client").versionId("null")
-                    .bypassGovernanceRetention(true));
+            Runnable destroy = () -> s3
+                    .deleteObject(delete -> delete.bucket(bucket).key("2015/by-client").versionId("null")
+                            .bypassGovernanceRetention(true));
             assertThatThrownBy(destroy::run).hasMessageContaining("only copy");
             assertThatThrownBy(() -> s3.putBucketVersioning(
                     put -> put.bucket(bucket).versioningConfiguration(state -> state.status("Suspended"))))
                     .hasMessageContaining("only copies");
-            assertThat(s3.headObject(head -> head.bucket(bucket).key("2015/by-client")).objectLockLegalHoldStatus()).isNull();
+            assertThat(s3.headObject(head -> head.bucket(bucket).key("2015/by-client")).objectLockLegalHoldStatus())
+                    .isNull();
             succeed("policy", "run", bucket, "--wait");
             succeed("policy", "run", bucket, "--wait");
             assertThat(call(FreeCalls.ledger(Map.of("bucket", bucket))).files()).hasSize(3);
@@ -437,8 +441,6 @@ class FreeSourceTest {
         assertThat(team.readAll()).containsKey(FileAcls.POSIX);
         assertThat(report).contains("--overwrite");
     }
-
-    
 
     @Test
     @Tag("slow")
@@ -551,8 +553,6 @@ class FreeSourceTest {
         assertThat(call(FreeCalls.freedSpace())).filteredOn(freed -> freed.bucket().equals(bucket)).singleElement()
                 .matches(freed -> freed.files() == 1 && freed.bytes() == 5);
     }
-
-    
 
     private S3Client openS3() throws Exception {
         Map<String, String> key = CredentialsFile.read(appliance.data().resolve("credentials"));

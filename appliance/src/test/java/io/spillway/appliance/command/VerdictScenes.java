@@ -1,8 +1,12 @@
 package io.spillway.appliance.command;
 
-import static io.spillway.appliance.command.Concluding.assessed;
-import static io.spillway.appliance.command.Concluding.comparing;
-import static io.spillway.appliance.command.Concluding.offline;
+import java.nio.file.Files;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.verdict.AuditClaims;
 import io.spillway.cluster.api.verdict.ClusterClaims;
@@ -11,13 +15,10 @@ import io.spillway.cluster.api.verdict.CopyClaims;
 import io.spillway.cluster.api.verdict.JobClaims;
 import io.spillway.cluster.api.verdict.ProtectionClaims;
 import io.spillway.cluster.api.verdict.SiteClaims;
-import java.nio.file.Files;
-import java.util.Collection;
-import java.util.HexFormat;
-import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+
+import static io.spillway.appliance.command.Concluding.assessed;
+import static io.spillway.appliance.command.Concluding.comparing;
+import static io.spillway.appliance.command.Concluding.offline;
 
 /** Says of every command whether it concludes, and sets the scenes in which the concluding ones are tried. */
 final class VerdictScenes {
@@ -55,7 +56,8 @@ final class VerdictScenes {
 
     /** These need a machine that this test cannot set up. The named test has their scenes. */
     static final Map<String, String> ELSEWHERE = Map.of("site remove", "SharedTargetIT", "site launch", "RentedSiteIT",
-            "node doctor", "DoctorTest", "bucket ledger allow-deletion", "FreeSourceTest", "site catch-up", "CatchUpTest", "backup test", "RecoveryTestCommandTest",
+            "node doctor", "DoctorTest", "bucket ledger allow-deletion", "FreeSourceTest", "site catch-up",
+            "CatchUpTest", "backup test", "RecoveryTestCommandTest",
             "bucket later-writes take",
             "RecoveryPointCommandTest",
             "bucket later-writes discard", "RecoveryPointCommandTest");

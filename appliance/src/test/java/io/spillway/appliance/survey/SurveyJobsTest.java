@@ -1,7 +1,10 @@
 package io.spillway.appliance.survey;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
 
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.job.JobContract;
@@ -12,15 +15,13 @@ import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.smb.SmbShares;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.InstantSource;
-import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class SurveyJobsTest implements JobContract {
 
@@ -32,7 +33,8 @@ class SurveyJobsTest implements JobContract {
     @AutoClose
     private final SurveyJobs jobs = new SurveyJobs(
             new AllowedFolders("import.folders", () -> List.of(folder.resolve("share")), List::of),
- new SmbShares(new StateStore.InMemoryStateStore(), () -> level, InstantSource.system()), PriceBooks::builtIn,
+            new SmbShares(new StateStore.InMemoryStateStore(), () -> level, InstantSource.system()),
+            PriceBooks::builtIn,
             () -> level, new JobRunner.Host(new StateStore.InMemoryStateStore(), () -> true, InstantSource.system()));
 
     @BeforeEach

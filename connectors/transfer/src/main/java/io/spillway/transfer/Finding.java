@@ -72,9 +72,11 @@ public record Finding(Kind kind, String name, String detail) {
         /** From format level 27. */
         GONE(true, "versions of that moment that no longer exist: not copied"),
         MAYBE_DELETED(false, "exported, but a delete marker that is gone may have hidden them at that moment"),
-        DOUBTFUL(false, "missing, and either freed by an earlier release or deleted by their users: --all puts them back"),
+        DOUBTFUL(false,
+                "missing, and either freed by an earlier release or deleted by their users: --all puts them back"),
         OTHER_SHARE(true, "freed from another share: left out; --elsewhere puts them here"),
-        FREED_EARLIER(false, "earlier files of the same name, which were freed too: left in the bucket as older versions");
+        FREED_EARLIER(false,
+                "earlier files of the same name, which were freed too: left in the bucket as older versions");
 
         private final boolean problem;
         private final String outcome;
@@ -92,7 +94,8 @@ public record Finding(Kind kind, String name, String detail) {
         /** Whether "the copy matches the source" holds only with this exception. */
         public boolean isCaveat() {
             return this == UNVERIFIED || this == OWNER_NOT_SET
-                    || (needsLevel25() && this != UNLISTED && this != SNAPSHOT_FOLDER && this != FREED_EARLIER && !problem);
+                    || (needsLevel25() && this != UNLISTED && this != SNAPSHOT_FOLDER && this != FREED_EARLIER
+                            && !problem);
         }
 
         /** Whether format 24 cannot read this name. */

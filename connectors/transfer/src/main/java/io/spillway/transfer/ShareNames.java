@@ -39,6 +39,7 @@ public final class ShareNames {
     }
 
     public static boolean isWrittenBySpillway(String segment) {
-        return segment.equals(QUARANTINE) || segment.equals(NOTE) || segment.startsWith(LINK_INDEX_PREFIX) || DRAFT.matcher(segment).matches();
+        return segment.equals(QUARANTINE) || segment.equals(NOTE) || segment.startsWith(LINK_INDEX_PREFIX)
+                || DRAFT.matcher(segment).matches();
     }
 }

@@ -1,8 +1,5 @@
 package io.spillway.transfer;
 
-import io.spillway.cluster.api.name.AccountName;
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.line.meter.Wait;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -10,6 +7,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.line.meter.Wait;
 
 /**
  * What an import or export copies.

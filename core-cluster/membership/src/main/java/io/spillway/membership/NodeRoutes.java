@@ -1,14 +1,5 @@
 package io.spillway.membership;
 
-import io.spillway.cluster.api.name.NodeId;
-import io.spillway.cluster.api.schedule.Peers;
-import io.spillway.cluster.directory.engine.GroupMember;
-import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
-import io.spillway.cluster.directory.topology.GroupMap;
-import io.spillway.cluster.link.NodeAddress;
-import io.spillway.cluster.link.NodeCall;
-import io.spillway.cluster.link.NodeClient;
-import io.spillway.cluster.link.RefusedCall;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -24,6 +15,16 @@ import java.util.concurrent.FutureTask;
 import java.util.function.UnaryOperator;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
+
+import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.schedule.Peers;
+import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
+import io.spillway.cluster.directory.topology.GroupMap;
+import io.spillway.cluster.link.NodeAddress;
+import io.spillway.cluster.link.NodeCall;
+import io.spillway.cluster.link.NodeClient;
+import io.spillway.cluster.link.RefusedCall;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

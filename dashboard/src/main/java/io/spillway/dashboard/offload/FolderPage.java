@@ -1,11 +1,12 @@
 package io.spillway.dashboard.offload;
 
-import gg.jte.generated.precompiled.offload.JtefolderPageGenerated;
-import gg.jte.html.OwaspHtmlTemplateOutput;
-import gg.jte.output.StringOutput;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+
+import gg.jte.generated.precompiled.offload.JtefolderPageGenerated;
+import gg.jte.html.OwaspHtmlTemplateOutput;
+import gg.jte.output.StringOutput;
 
 /**
  * The page that the link of a note opens. It is no part of the dashboard, and loads nothing else.

@@ -1,5 +1,12 @@
 package io.spillway.dashboard.offload;
 
+import java.math.BigDecimal;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
 import gg.jte.generated.precompiled.offload.JtefreeJobGenerated;
 import gg.jte.generated.precompiled.offload.JteledgerGenerated;
 import gg.jte.generated.precompiled.offload.JteoffloadGenerated;
@@ -35,12 +42,6 @@ import io.spillway.cluster.api.verdict.ShareClaims;
 import io.spillway.dashboard.PageAccess;
 import io.spillway.dashboard.Visit;
 import io.spillway.dashboard.offload.OffloadView.Step;
-import java.math.BigDecimal;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the four steps of an offload. Offloads and put-backs continue on the page of their transfer. */
@@ -129,7 +130,8 @@ public class OffloadPages {
     }
 
     @Get("/ledger")
-    HttpResponse<String> showLedger(HttpRequest<?> request, @QueryValue String bucket, @Nullable @QueryValue String path,
+    HttpResponse<String> showLedger(HttpRequest<?> request, @QueryValue String bucket,
+            @Nullable @QueryValue String path,
             @Nullable @QueryValue String after) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.currentVisit(request);
         String scope = Objects.requireNonNullElse(path, "");
@@ -142,7 +144,8 @@ public class OffloadPages {
             throws UnreachableException, RefusedException {
         String after = null;
         do {
-            Map<String, Object> fields = selectEntries(form.getOrDefault("bucket", ""), form.getOrDefault("path", ""), after);
+            Map<String, Object> fields = selectEntries(form.getOrDefault("bucket", ""), form.getOrDefault("path", ""),
+                    after);
             fields.put("accept", List.of(ShareClaims.FREED_FILES));
             after = PageAccess.currentVisit(request).call(FreeCalls.allowDeletion(fields)).next();
         } while (after != null);
@@ -153,7 +156,8 @@ public class OffloadPages {
     HttpResponse<String> revokeLinks(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
         PageAccess.currentVisit(request).execute(
-                FreeCalls.revokeLinks(selectEntries(form.getOrDefault("bucket", ""), form.getOrDefault("path", ""), null)));
+                FreeCalls.revokeLinks(
+                        selectEntries(form.getOrDefault("bucket", ""), form.getOrDefault("path", ""), null)));
         return Visit.renderHtml(out -> out.writeContent("<p class=\"notice\">The links are revoked.</p>"));
     }
 
@@ -191,7 +195,8 @@ public class OffloadPages {
         Map<String, Object> fields = new HashMap<>(Visit.nonBlankFields(form, names));
         if (!form.getOrDefault("username", "").isBlank()) {
             fields.put("credentials",
-                    Map.of("username", form.getOrDefault("username", "").strip(), "password", form.getOrDefault("password", "")));
+                    Map.of("username", form.getOrDefault("username", "").strip(), "password",
+                            form.getOrDefault("password", "")));
         }
         Visit.nonBlankFields(form, "exclude").forEach((name, patterns) -> fields.put(name,
                 Stream.of(patterns.split(",", -1)).map(String::strip).filter(pattern -> !pattern.isEmpty()).toList()));

@@ -1,5 +1,12 @@
 package io.spillway.dashboard.offload;
 
+import java.math.BigDecimal;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
 import io.spillway.admin.AllowedFoldersAnswer;
 import io.spillway.admin.OffloadedShareAnswer;
 import io.spillway.admin.SurveyAnswer;
@@ -8,12 +15,6 @@ import io.spillway.admin.WorkState;
 import io.spillway.admin.free.FreeJobAnswer;
 import io.spillway.admin.free.SavingAnswer;
 import io.spillway.dashboard.Words;
-import java.math.BigDecimal;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.Locale;
-import java.util.stream.Stream;
 
 /** What the Offload page shows. All lists of jobs are newest first, and only operators get the surveys. */
 public record OffloadView(Step step, SavingAnswer saving, AllowedFoldersAnswer allowed, List<String> targets,

@@ -1,9 +1,5 @@
 package io.spillway.system.command;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.spillway.cluster.api.FreePorts;
-import io.spillway.system.appliance.Poll;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,6 +14,9 @@ import java.util.Random;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+
+import io.spillway.cluster.api.FreePorts;
+import io.spillway.system.appliance.Poll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +25,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** {@code ./spillway demo} as its users start it. */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)

@@ -1,13 +1,5 @@
 package io.spillway.system.pages;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import com.microsoft.playwright.Locator;
-import com.microsoft.playwright.Page;
-import com.microsoft.playwright.assertions.PlaywrightAssertions;
-import io.spillway.system.appliance.ApplianceProcess;
-import io.spillway.system.command.CommandProcess;
-import io.spillway.system.transfer.Samba;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -24,9 +16,18 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
+
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.command.CommandProcess;
+import io.spillway.system.transfer.Samba;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** The four steps of an offload, in the browser. The node may not ignore file modes, even if root runs the test. */
 class OffloadPagesIT {
@@ -169,16 +170,16 @@ class OffloadPagesIT {
 
     private void free() {
         planToFreeNewFiles();
-        
+
         shows("main .notice.warn", "node folder add --free");
         assertThat(page.getByText("Remove from the share").count()).isZero();
         click("Cancel");
         shows("main .badge", "Cancelled");
 
         command("node", "folder", "add", "--free", share);
-        
+
         console.go("/offload?step=free");
-        
+
         fill("exclude", "*.typo");
         planToFreeNewFiles();
         shows("main .notice.bad", "*.typo");

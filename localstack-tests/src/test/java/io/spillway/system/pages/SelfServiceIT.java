@@ -1,16 +1,5 @@
 package io.spillway.system.pages;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import com.microsoft.playwright.Page;
-import com.microsoft.playwright.assertions.PlaywrightAssertions;
-import io.spillway.cluster.api.FreePorts;
-import io.spillway.system.appliance.ApplianceProcess;
-import io.spillway.system.appliance.ApplianceProcess.Launch;
-import io.spillway.system.appliance.Poll;
-import io.spillway.system.command.CommandProcess;
-import io.spillway.transfer.folder.FileNames;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -25,8 +14,20 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import io.spillway.cluster.api.FreePorts;
+import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.appliance.Poll;
+import io.spillway.system.command.CommandProcess;
+import io.spillway.transfer.folder.FileNames;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** A user follows the link of a note in a browser, and never logs in. */
 class SelfServiceIT {
@@ -55,7 +56,8 @@ class SelfServiceIT {
                 free();
                 assertThat(share.resolve("team/ARCHIVED-BY-SPILLWAY.txt")).content().contains(HELPDESK);
                 assertThat(post(http, linkOf("team"), "*").body()).contains("too little free space");
-                assertThat(get(http, appliance.s3() + URI.create(linkOf("team")).getPath()).statusCode()).isNotEqualTo(200);
+                assertThat(get(http, appliance.s3() + URI.create(linkOf("team")).getPath()).statusCode())
+                        .isNotEqualTo(200);
             }
             try (ApplianceProcess appliance = ApplianceProcess.start(launch.with("self-service.min-free=1MB"))) {
                 usePage(console, page);
@@ -64,9 +66,12 @@ class SelfServiceIT {
                 assertThat(post(http, linkOf("team/private"), "*").statusCode()).isEqualTo(410);
                 assertThat(get(http, linkOf("films")).body()).as("a link outside the revoked folder").contains("large");
                 assertThat(share.resolve("team/private/secret")).doesNotExist();
-                Poll.awaitThat("the audit log", Duration.ofSeconds(30), () -> command("cluster", "audit").contains("refused (410)"));
-                assertThat(command("cluster", "audit")).contains("self-service list", "self-service put-back", "file one",
-                        "refused (429)").doesNotContain(linkOf("films").replaceFirst(".*\\.", ""));
+                Poll.awaitThat("the audit log", Duration.ofSeconds(30),
+                        () -> command("cluster", "audit").contains("refused (410)"));
+                assertThat(command("cluster", "audit"))
+                        .contains("self-service list", "self-service put-back", "file one",
+                                "refused (429)")
+                        .doesNotContain(linkOf("films").replaceFirst(".*\\.", ""));
             }
         }
     }
@@ -75,7 +80,8 @@ class SelfServiceIT {
         page.navigate(linkOf("team"));
         PlaywrightAssertions.assertThat(page.locator("tbody tr")).hasCount(3);
         PlaywrightAssertions.assertThat(page.locator("main img, main b")).hasCount(0);
-        assertThat(page.locator("main").innerText()).contains("<img src=x", HELPDESK).doesNotContain("secret", "\u202E");
+        assertThat(page.locator("main").innerText()).contains("<img src=x", HELPDESK).doesNotContain("secret",
+                "\u202E");
         console.screenshot("self-service");
 
         page.getByLabel("Put back one").click();
@@ -126,10 +132,9 @@ class SelfServiceIT {
         assertThat(command("bucket", "ledger", "list", "archive/films")).contains("large").doesNotContain("deletable");
     }
 
-    
-
     private void free() throws IOException {
-        command("target", "add", "cold", "--encryption", "off", "--type", "directory", "--path", folder.resolve("cold"));
+        command("target", "add", "cold", "--encryption", "off", "--type", "directory", "--path",
+                folder.resolve("cold"));
         command("bucket", "offload", share, "archive", "--yes", "--wait", "--policy",
                 Files.writeString(folder.resolve("policy.yaml"), """
                         apiVersion: spillway/v1
@@ -138,7 +143,8 @@ class SelfServiceIT {
                         rules: [{ name: all, when: object.size > 0, then: { tier: cold } }]
                         """));
         command("node", "folder", "add", "--free", share);
-        command("bucket", "free-source", share, "archive", "--grace", "0s", "--idle", "0s", "--accept", "hidden-attributes",
+        command("bucket", "free-source", share, "archive", "--grace", "0s", "--idle", "0s", "--accept",
+                "hidden-attributes",
                 "--yes", "--wait");
     }
 
@@ -152,8 +158,9 @@ class SelfServiceIT {
     }
 
     private static HttpResponse<String> post(HttpClient http, String url, String file) throws Exception {
-        return http.send(HttpRequest.newBuilder(URI.create(url)).POST(HttpRequest.BodyPublishers.ofString("file=" + file))
-                .build(), HttpResponse.BodyHandlers.ofString());
+        return http
+                .send(HttpRequest.newBuilder(URI.create(url)).POST(HttpRequest.BodyPublishers.ofString("file=" + file))
+                        .build(), HttpResponse.BodyHandlers.ofString());
     }
 
     private static byte[] contentOf(String name, int size) {
@@ -165,7 +172,8 @@ class SelfServiceIT {
     private void write(String name, int size) throws IOException {
         Path file = FileNames.path(share + "/" + name);
         Files.createDirectories(file.getParent());
-        Files.setLastModifiedTime(Files.write(file, contentOf(name, size)), FileTime.from(Instant.parse("2019-06-01T00:00:00Z")));
+        Files.setLastModifiedTime(Files.write(file, contentOf(name, size)),
+                FileTime.from(Instant.parse("2019-06-01T00:00:00Z")));
     }
 
     private String command(Object... words) {

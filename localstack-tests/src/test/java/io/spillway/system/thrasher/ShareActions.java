@@ -1,11 +1,5 @@
 package io.spillway.system.thrasher;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import com.fasterxml.jackson.databind.JsonNode;
-import io.spillway.system.appliance.PackagedAppliance;
-import io.spillway.system.command.CommandProcess;
-import io.spillway.system.function.CommandLine;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +8,13 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.spillway.system.appliance.PackagedAppliance;
+import io.spillway.system.command.CommandProcess;
+import io.spillway.system.function.CommandLine;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** Offloads a share, frees it and puts it back, while its users work and the nodes are killed. */
 final class ShareActions {

@@ -1,7 +1,11 @@
 package io.spillway.system.transfer;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.List;
+import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spillway.cluster.api.FreePorts;
@@ -14,17 +18,14 @@ import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.appliance.Snapshots;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.release.Release;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Clock;
-import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The ledger of freed files outlasts an upgrade, a restore and a failover. */
 class LedgerIT {
@@ -51,7 +52,8 @@ class LedgerIT {
         write("listed/file", "listed/replaced", "no-note/file", "no-note/lost", "early/file", "gone/file", "gone/kept",
                 "moved/file");
         Path release = Release.FORMAT_26.lib();
-        try (var old = ApplianceProcess.start(Launch.on(operator.data()).of(release)); S3Client s3 = openS3(old, operator)) {
+        try (var old = ApplianceProcess.start(Launch.on(operator.data()).of(release));
+                S3Client s3 = openS3(old, operator)) {
             offloadAndFree(words -> CommandProcess.ofRelease(release, words));
             s3.putObject(put -> put.bucket("archive").key("nas/listed/replaced"), RequestBody.fromString("a client's"));
             s3.deleteObject(delete -> delete.bucket("archive").key("nas/gone/file").versionId("null"));
@@ -61,7 +63,8 @@ class LedgerIT {
 
         try (RunningAppliance appliance = start(operator); S3Client s3 = openS3(appliance, operator)) {
             operator.ask("bucket", "put-back", "archive/nas", share, "early", "--wait");
-            assertThat(share.resolve("early").toFile().list()).as("before the upgrade is finished").containsExactly("file");
+            assertThat(share.resolve("early").toFile().list()).as("before the upgrade is finished")
+                    .containsExactly("file");
             operator.ask("cluster", "upgrade", "finish", "--yes");
 
             Poll.awaitThat("the migration", Operator.SOON, () -> listLedger(operator).size() == 6);
@@ -91,7 +94,8 @@ class LedgerIT {
         try (var _ = start(operator); RunningAppliance site = start(second); S3Client s3 = openS3(site, second)) {
             operator.ask("site", "add", "second", "--endpoint", site.s3(), "--share-credentials", "--buckets", "*",
                     "--invitation", second.ask("site", "invite").get("token").asText());
-            offloadAndFree(CommandProcess::within, "--exclude", "deleted", "--idle", "0s", "--accept", "hidden-attributes");
+            offloadAndFree(CommandProcess::within, "--exclude", "deleted", "--idle", "0s", "--accept",
+                    "hidden-attributes");
             Files.delete(share.resolve("a/deleted"));
             Files.delete(share.resolve("a/" + NOTE));
             Snapshots.copy(folder.resolve("cold"), targetAtFailover);
@@ -105,7 +109,8 @@ class LedgerIT {
 
         Snapshots.revert(folder.resolve("cold"), targetAtFailover);
         var restored = new Operator(folder.resolve("restored"));
-        restored.ask("backup", "restore", "--from", "cold", "--yes", "--master-key", operator.data().resolve("master.key"),
+        restored.ask("backup", "restore", "--from", "cold", "--yes", "--master-key",
+                operator.data().resolve("master.key"),
                 "--type", "directory", "--path", folder.resolve("cold"));
         try (RunningAppliance appliance = start(restored)) {
             Poll.awaitThat("the bucket", Operator.SOON, () -> listLedger(restored).size() == 2);
@@ -128,7 +133,8 @@ class LedgerIT {
     }
 
     private static void assertGuarded(S3Client s3, String name) {
-        assertThatThrownBy(() -> s3.deleteObject(delete -> delete.bucket("archive").key("nas/" + name).versionId("null")))
+        assertThatThrownBy(
+                () -> s3.deleteObject(delete -> delete.bucket("archive").key("nas/" + name).versionId("null")))
                 .hasMessageContaining("only copy");
     }
 
@@ -164,7 +170,8 @@ class LedgerIT {
     }
 
     private void succeed(Commands commands, Object... words) throws Exception {
-        CommandProcess command = commands.run(Stream.concat(Stream.of(words), Stream.of("--data", operator.data())).toArray());
+        CommandProcess command = commands
+                .run(Stream.concat(Stream.of(words), Stream.of("--data", operator.data())).toArray());
         assertThat(command.code()).as(command.out() + command.err()).isZero();
     }
 }

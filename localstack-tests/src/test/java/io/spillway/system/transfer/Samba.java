@@ -1,11 +1,5 @@
 package io.spillway.system.transfer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.spillway.cluster.api.file.FileTrees;
-import io.spillway.system.appliance.Poll;
-import io.spillway.system.server.NotInstalled;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,7 +10,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+
+import io.spillway.cluster.api.file.FileTrees;
+import io.spillway.system.appliance.Poll;
+import io.spillway.system.server.NotInstalled;
 import org.junit.jupiter.api.Assumptions;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Debian's Samba on a loopback port, with one share. Its users exist only for this server, through nss_wrapper:
@@ -35,7 +36,8 @@ public final class Samba implements AutoCloseable {
         UNIX("server smb encrypt = off", ""),
         WINDOWS("", "vfs objects = acl_xattr streams_xattr\nserver smb encrypt = required"),
         /** Its streams may be larger than extended attributes. It speaks SMB 3.0, which has another cipher. */
-        DEPOT("server max protocol = SMB3_00", "vfs objects = streams_depot\nstreams_depot:directory = HOME/state/streams");
+        DEPOT("server max protocol = SMB3_00",
+                "vfs objects = streams_depot\nstreams_depot:directory = HOME/state/streams");
 
         private final String globalLines;
         private final String shareLines;
@@ -76,13 +78,15 @@ public final class Samba implements AutoCloseable {
                 admin users = spillway
                 %s
                 """.formatted(port, kind.globalLines, kind.shareLines).replace("HOME", home.toString()));
-        Operator.sh(home, """
-                chmod 755 .; mkdir state files
-                printf '%%s:x:%%s::/:/bin/false\\n' root 0:0 nobody 65534:65534 spillway 61000:61000 alice 61001:61001 \\
-                    bob 61002:61001 > passwd
-                printf '%%s:x:%%s:\\n' root 0 nogroup 65534 service 61000 staff 61001 > group
-                for user in spillway alice bob; do printf 'username = %%s\\npassword = %%s\\n' $user '%s' > $user; done
-                """.formatted(PASSWORD));
+        Operator.sh(home,
+                """
+                        chmod 755 .; mkdir state files
+                        printf '%%s:x:%%s::/:/bin/false\\n' root 0:0 nobody 65534:65534 spillway 61000:61000 alice 61001:61001 \\
+                            bob 61002:61001 > passwd
+                        printf '%%s:x:%%s:\\n' root 0 nogroup 65534 service 61000 staff 61001 > group
+                        for user in spillway alice bob; do printf 'username = %%s\\npassword = %%s\\n' $user '%s' > $user; done
+                        """
+                        .formatted(PASSWORD));
         for (String user : List.of("spillway", "alice", "bob")) {
             setPassword(user, PASSWORD);
         }
@@ -155,8 +159,10 @@ public final class Samba implements AutoCloseable {
     }
 
     private Process startClient(String program, String user, String... arguments) throws IOException {
-        return withUsers(Stream.concat(Stream.of("stdbuf", "-oL", program, "//127.0.0.1/files", "-s", "smb.conf", "-A", user, "-p",
-                Integer.toString(port)), Stream.of(arguments)).toArray(String[]::new)).start();
+        return withUsers(Stream
+                .concat(Stream.of("stdbuf", "-oL", program, "//127.0.0.1/files", "-s", "smb.conf", "-A", user, "-p",
+                        Integer.toString(port)), Stream.of(arguments))
+                .toArray(String[]::new)).start();
     }
 
     /** Runs commands of smbclient, and returns what it prints, including its errors. */

@@ -1,19 +1,5 @@
 package io.spillway.system.transfer;
 
-import static io.spillway.system.transfer.Operator.objects;
-import static io.spillway.system.transfer.Operator.oldFile;
-import static io.spillway.system.transfer.Operator.sh;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.spillway.system.appliance.ApplianceCredentials;
-import io.spillway.system.appliance.ApplianceProcess.Launch;
-import io.spillway.system.appliance.EmbeddedAppliance;
-import io.spillway.system.appliance.Poll;
-import io.spillway.system.appliance.RunningAppliance;
-import io.spillway.system.command.CommandProcess;
-import io.spillway.system.transfer.Samba.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +10,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spillway.system.appliance.ApplianceCredentials;
+import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.appliance.EmbeddedAppliance;
+import io.spillway.system.appliance.Poll;
+import io.spillway.system.appliance.RunningAppliance;
+import io.spillway.system.command.CommandProcess;
+import io.spillway.system.transfer.Samba.Kind;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -32,6 +28,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
+
+import static io.spillway.system.transfer.Operator.objects;
+import static io.spillway.system.transfer.Operator.oldFile;
+import static io.spillway.system.transfer.Operator.sh;
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** Shares on a real Samba server. The judges are the server's own disk and smbclient. */
 class SmbShareIT {
@@ -281,8 +282,9 @@ class SmbShareIT {
         useShare(Kind.WINDOWS, "doubts");
         oldFile(folder, "plain", 100);
         sh(folder, "chown -R 61001:61001 .; chmod -R g+w .");
-        
-        assertThat(operator.run(command("offload", "--wait", "--credentials", samba.credentials("bob"))).code()).isZero();
+
+        assertThat(operator.run(command("offload", "--wait", "--credentials", samba.credentials("bob"))).code())
+                .isZero();
 
         CommandProcess refused = operator
                 .run(command("free-source", "--idle", "0s", "--yes", "--accept", "access-times"));

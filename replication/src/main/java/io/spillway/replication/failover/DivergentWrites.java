@@ -1,5 +1,25 @@
 package io.spillway.replication.failover;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 import io.spillway.cluster.api.change.ChangeLog;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.encryption.Envelope;
@@ -40,25 +60,6 @@ import io.spillway.replication.protocol.Link;
 import io.spillway.replication.protocol.Message;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.stream.ObjectUploader;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.EnumMap;
-import java.util.HashMap;
-import java.util.HexFormat;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -395,7 +396,8 @@ public final class DivergentWrites {
         DivergentSource bytes = new DivergentSource(left);
         ObjectHead head = bytes.head;
         if (head.lock().freed().isPresent() && !key.equals(left.key())) {
-            throw new IOException("it is the only copy of a freed file, whose path its key records; take it without --as");
+            throw new IOException(
+                    "it is the only copy of a freed file, whose path its key records; take it without --as");
         }
         // A plain PUT cannot reproduce the ETag and checksum of a multipart upload.
         if (Envelope.isIn(head.attributes())

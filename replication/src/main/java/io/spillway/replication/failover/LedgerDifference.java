@@ -1,5 +1,10 @@
 package io.spillway.replication.failover;
 
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.Shell;
@@ -13,10 +18,6 @@ import io.spillway.cluster.api.verdict.SiteClaims;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.replication.site.SiteContext;
-import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
 
 /**
  * Copies the ledger entries that a former primary's backup of one bucket has and this site lacks. A version may have been
@@ -36,7 +37,8 @@ record LedgerDifference(SiteContext context, BackupDifference.Backup backup, Con
                 }
             }
             if (context.node().ledger().update(former.name(), changes) < changes.size()) {
-                report("a freed file of bucket " + former.name().localName() + " has changed meanwhile; repeat the command");
+                report("a freed file of bucket " + former.name().localName()
+                        + " has changed meanwhile; repeat the command");
             }
             if (page.nextKey().isEmpty()) {
                 return;
@@ -61,7 +63,8 @@ record LedgerDifference(SiteContext context, BackupDifference.Backup backup, Con
 
     private boolean hasCopy(ObjectStat freed) throws ObjectStoreException {
         String key = freed.ref().key().value();
-        return context.directory().versions(here, new VersionListRequest(key, "", "", Optional.empty(), ListRequest.MAX_LIMIT))
+        return context.directory()
+                .versions(here, new VersionListRequest(key, "", "", Optional.empty(), ListRequest.MAX_LIMIT))
                 .entries().stream().anyMatch(entry -> entry instanceof VersionListing.Version version
                         && version.key().value().equals(key) && version.stat().etag().equals(freed.etag()));
     }

@@ -1,5 +1,12 @@
 package io.spillway.cli.job;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.Call;
@@ -14,12 +21,6 @@ import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.verdict.ShareClaims;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,7 +33,8 @@ public final class LedgerCommand extends ConsoleCommand {
 
     @Command(description = "Lists the files that were freed and are not back. With --json, each is one line.",
             footer = {"%nExample:", "  spillway bucket ledger list archive/projects/2019"})
-    int list(@Parameters(paramLabel = "BUCKET[/PATH]", description = SCOPE) String scope, @Mixin ApplianceOptions appliance,
+    int list(@Parameters(paramLabel = "BUCKET[/PATH]", description = SCOPE) String scope,
+            @Mixin ApplianceOptions appliance,
             @Mixin AnswerOptions answer) throws Exception {
         long files = forEachFile(appliance, toFields(scope), FreeCalls::ledger,
                 file -> out().println(answer.json() ? AdminClient.write(file) : format(file)));
@@ -49,7 +51,8 @@ public final class LedgerCommand extends ConsoleCommand {
             footer = {"%nExample:", "  spillway bucket ledger allow-deletion archive/2015 --accept freed-files"})
     int allowDeletion(@Parameters(paramLabel = "BUCKET[/PATH]", description = SCOPE) String scope,
             @Option(names = "--accept", paramLabel = "LOSS",
-                    description = "Accept the loss, whose name is " + ShareClaims.FREED_FILES + ".") Optional<String> loss,
+                    description = "Accept the loss, whose name is " + ShareClaims.FREED_FILES
+                            + ".") Optional<String> loss,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, Object> fields = toFields(scope);
         loss.ifPresent(name -> fields.put("accept", List.of(name)));
@@ -63,10 +66,12 @@ public final class LedgerCommand extends ConsoleCommand {
         return ExitCode.DONE;
     }
 
-    @Command(name = "revoke-links", description = {"Revokes the self-service links in the notes of a folder and its subfolders.",
-            "A folder gets a new link when more of its files are freed."},
+    @Command(name = "revoke-links",
+            description = {"Revokes the self-service links in the notes of a folder and its subfolders.",
+                    "A folder gets a new link when more of its files are freed."},
             footer = {"%nExample:", "  spillway bucket ledger revoke-links archive/personnel"})
-    int revokeLinks(@Parameters(paramLabel = "BUCKET[/PATH]", description = "The bucket, or one folder in it.") String scope,
+    int revokeLinks(
+            @Parameters(paramLabel = "BUCKET[/PATH]", description = "The bucket, or one folder in it.") String scope,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             client.execute(FreeCalls.revokeLinks(toFields(scope)));

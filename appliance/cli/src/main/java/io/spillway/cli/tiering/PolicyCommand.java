@@ -1,5 +1,17 @@
 package io.spillway.cli.tiering;
 
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
@@ -21,17 +33,6 @@ import io.spillway.cli.tiering.PolicyCommand.PolicyFile;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.text.TextFile;
 import io.spillway.cluster.api.verdict.CommandClaims;
-import java.io.PrintWriter;
-import java.nio.file.Path;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.time.temporal.ChronoUnit;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -89,7 +90,8 @@ public final class PolicyCommand extends ConsoleCommand {
     }
 
     /** Applies a policy for another command, with the same plan and question as {@code policy apply}. */
-    public static void applyFirst(Path file, Confirmation confirmation, ApplianceOptions appliance, AnswerOptions answer,
+    public static void applyFirst(Path file, Confirmation confirmation, ApplianceOptions appliance,
+            AnswerOptions answer,
             PrintWriter err) throws Exception {
         PolicyFile policy = PolicyFile.read(file);
         try (AdminClient client = appliance.connect()) {

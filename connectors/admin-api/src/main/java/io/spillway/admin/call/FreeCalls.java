@@ -1,12 +1,13 @@
 package io.spillway.admin.call;
 
+import java.util.List;
+import java.util.Map;
+
 import io.spillway.admin.Call;
 import io.spillway.admin.free.FreeJobAnswer;
 import io.spillway.admin.free.FreedSpaceAnswer;
 import io.spillway.admin.free.LedgerAnswer;
 import io.spillway.admin.free.SafeFilesAnswer;
-import java.util.List;
-import java.util.Map;
 
 /** The calls that free a share. {@link JobCalls#control} starts, pauses and cancels their jobs. */
 public final class FreeCalls {

@@ -1,8 +1,9 @@
 package io.spillway.admin.free;
 
-import io.micronaut.serde.annotation.Serdeable;
 import java.util.List;
 import java.util.Objects;
+
+import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
 /**

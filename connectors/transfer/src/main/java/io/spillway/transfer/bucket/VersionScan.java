@@ -1,13 +1,5 @@
 package io.spillway.transfer.bucket;
 
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.cluster.api.object.ObjectReader.ListRequest;
-import io.spillway.cluster.api.object.ObjectReader.VersionListRequest;
-import io.spillway.cluster.api.object.ObjectReader.VersionListing;
-import io.spillway.cluster.api.object.ObjectStore;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.object.RequestContext;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,11 +8,21 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Predicate;
+
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectReader.ListRequest;
+import io.spillway.cluster.api.object.ObjectReader.VersionListRequest;
+import io.spillway.cluster.api.object.ObjectReader.VersionListing;
+import io.spillway.cluster.api.object.ObjectStore;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.RequestContext;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the versions below a prefix, a page at a time, and never splits those of one key. For one thread. */
 public final class VersionScan {
-    public static final RequestContext CONTEXT = new RequestContext(new RequestContext.Principal.SystemPrincipal("transfer"),
+    public static final RequestContext CONTEXT = new RequestContext(
+            new RequestContext.Principal.SystemPrincipal("transfer"),
             "transfer", Instant.MAX);
     /** Many scans need only their first keys. */
     private static final int FIRST_PAGE_SIZE = 8;
@@ -46,14 +48,16 @@ public final class VersionScan {
     /** @param after the key to continue behind; empty for the beginning */
     public static VersionScan below(ObjectStore store, ContainerName bucket, String prefix, String after,
             Predicate<VersionListing.Version> wanted) {
-        return new VersionScan(store, bucket, new VersionListRequest(prefix, "", after, Optional.empty(), FIRST_PAGE_SIZE),
+        return new VersionScan(store, bucket,
+                new VersionListRequest(prefix, "", after, Optional.empty(), FIRST_PAGE_SIZE),
                 Optional.empty(), wanted);
     }
 
     /** Leaves out the subfolders. */
     public static VersionScan inFolder(ObjectStore store, ContainerName bucket, String prefix, String after,
             Predicate<VersionListing.Version> wanted) {
-        return new VersionScan(store, bucket, new VersionListRequest(prefix, "/", after, Optional.empty(), FIRST_PAGE_SIZE),
+        return new VersionScan(store, bucket,
+                new VersionListRequest(prefix, "/", after, Optional.empty(), FIRST_PAGE_SIZE),
                 Optional.empty(), wanted);
     }
 
@@ -80,7 +84,8 @@ public final class VersionScan {
         Optional<String> last = page.nextKey().filter(this::isInScope);
         next = last.map(key -> new VersionListRequest(request.prefix(), request.delimiter(), key, page.nextVersion(),
                 page.nextPosition(), Math.min(ListRequest.MAX_LIMIT, 16 * request.limit()))).orElse(null);
-        page.entries().reversed().stream().map(entry -> entry.key().value()).filter(key -> !last.equals(Optional.of(key)))
+        page.entries().reversed().stream().map(entry -> entry.key().value())
+                .filter(key -> !last.equals(Optional.of(key)))
                 .findFirst().ifPresent(key -> position = key);
         List<List<VersionListing.Version>> whole = new ArrayList<>();
         while (!pending.isEmpty() && !last.equals(Optional.of(pending.firstEntry().getKey().value()))) {

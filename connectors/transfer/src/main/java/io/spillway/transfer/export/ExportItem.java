@@ -1,5 +1,15 @@
 package io.spillway.transfer.export;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
 import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -20,15 +30,6 @@ import io.spillway.transfer.folder.ForeignEntry;
 import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.folder.SourceFile;
 import io.spillway.transfer.free.ShareLedger;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 
 /** Plans, writes and compares the file of one object in a {@link FolderExport}. */
 final class ExportItem implements Item {
@@ -326,7 +327,8 @@ final class ExportItem implements Item {
 
     private void write(Tally tally) throws IOException, ObjectStoreException {
         // A client may have replaced the object since it was examined. A freed file returns as the version that left.
-        try (ObjectContent content = isFreed() ? export.bucket.openVersion(listed) : export.bucket.open(key); ExportWriter writer = new ExportWriter(destination, 1)) {
+        try (ObjectContent content = isFreed() ? export.bucket.openVersion(listed) : export.bucket.open(key);
+                ExportWriter writer = new ExportWriter(destination, 1)) {
             ExportedFile file = file(content.stat());
             boolean owned = writer.write(file, content, export.throttle);
             writer.publish(!export.request.has(Option.OVERWRITE));
@@ -352,8 +354,6 @@ final class ExportItem implements Item {
             tally.report(Kind.SYMBOLIC_LINK, name, "");
         }
     }
-
-    
 
     /** An imported ETag need not be an MD5, so only the object's bytes can show a difference. */
     private boolean contentsMatch(ExportedFile file, ObjectStat object) throws IOException, ObjectStoreException {
@@ -407,8 +407,9 @@ final class ExportItem implements Item {
                 }
                 tally.add(Count.IDENTICAL, object.size());
                 return;
-            } else if (difference.isEmpty() && contentsMatch(file, object) 
-                    && !(export.putBack.isPresent() && export.putBack.get().isOtherThanFreed(listed, export.throttle))) {
+            } else if (difference.isEmpty() && contentsMatch(file, object)
+                    && !(export.putBack.isPresent()
+                            && export.putBack.get().isOtherThanFreed(listed, export.throttle))) {
                 Map<Kind, String> omissions = file.attributes().findOmissions(file.path(), existing.get());
                 omissions.forEach((kind, detail) -> tally.report(kind, name, detail));
                 isWhole = omissions.isEmpty();
@@ -416,8 +417,9 @@ final class ExportItem implements Item {
                 tally.add(Count.IDENTICAL, object.size());
                 return;
             } else {
-                tally.report(export.putBack.isPresent() ? Kind.KEPT : Kind.DIFFERENT, name, difference.orElse("contents")
-                        + (isFreed() ? PutBack.FREED_FILE_STAYS : ""));
+                tally.report(export.putBack.isPresent() ? Kind.KEPT : Kind.DIFFERENT, name,
+                        difference.orElse("contents")
+                                + (isFreed() ? PutBack.FREED_FILE_STAYS : ""));
             }
         } catch (IOException e) {
             tally.report(Kind.MISSING, name, Posix.reason(e));

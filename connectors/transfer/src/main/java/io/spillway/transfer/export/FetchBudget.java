@@ -1,5 +1,10 @@
 package io.spillway.transfer.export;
 
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -9,10 +14,6 @@ import io.spillway.line.meter.Work;
 import io.spillway.line.pace.Throttle;
 import io.spillway.transfer.ItemBatch;
 import io.spillway.transfer.bucket.Bucket;
-import java.io.IOException;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.Semaphore;
 
 /** Fetches the batches of one job, and bounds the bytes that they hold together. Thread-safe. */
 final class FetchBudget {

@@ -1,5 +1,20 @@
 package io.spillway.transfer.export;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.BucketAsOf;
@@ -29,20 +44,6 @@ import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.folder.TopFolder;
 import io.spillway.transfer.free.LedgerMigration;
 import io.spillway.transfer.free.ShareLedger;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.InstantSource;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Copies the objects of a bucket, as they are or as they were, into a folder, with their times, modes and owners.
@@ -67,9 +68,11 @@ public final class FolderExport implements Transfer {
      * @param selectedPath the only file or folder below the prefix to write; empty for all
      * @param ledger present for a put-back
      */
-    public FolderExport(TransferRequest request, String selectedPath, Folder folder, AllowedFolders allowed, Bucket bucket,
+    public FolderExport(TransferRequest request, String selectedPath, Folder folder, AllowedFolders allowed,
+            Bucket bucket,
             Throttle throttle, FormatLevel level, InstantSource clock, Optional<ShareLedger> ledger) {
-        putBack = ledger.map(share -> new PutBack(share, new LocalTree(FileNames.path(folder.path()), Set.of()), clock));
+        putBack = ledger
+                .map(share -> new PutBack(share, new LocalTree(FileNames.path(folder.path()), Set.of()), clock));
         this.selectedPath = selectedPath;
         this.level = level;
         this.request = request;
@@ -209,7 +212,9 @@ public final class FolderExport implements Transfer {
                     throttle.throwIfStopped();
                     // An unmounted share must not be replaced by files in its mount point.
                     Path _ = allowed.open(folder);
-                    (freed.isPresent() ? freed.get().nextPage().toItems(object -> itemOf(object, destination)) : itemsOf(listing, destination))
+                    (freed.isPresent()
+                            ? freed.get().nextPage().toItems(object -> itemOf(object, destination))
+                            : itemsOf(listing, destination))
                             .filter(item -> !excludes.matches(item.name())).forEach(page::add);
                 }
                 return Optional.ofNullable(page.poll());
@@ -219,11 +224,10 @@ public final class FolderExport implements Transfer {
     }
 
     private Stream<Item> itemsOf(ExportListing listing, Destination destination) throws ObjectStoreException {
-        return listing.nextPage().entrySet().stream().map(entry -> entry.getValue().map(object -> itemOf(object, destination))
-                .orElseGet(() -> new Skipped(nameOf(entry.getKey()), Kind.GONE, "")));
+        return listing.nextPage().entrySet().stream()
+                .map(entry -> entry.getValue().map(object -> itemOf(object, destination))
+                        .orElseGet(() -> new Skipped(nameOf(entry.getKey()), Kind.GONE, "")));
     }
-
-    
 
     private String nameOf(ObjectKey key) {
         return key.value().substring(request.prefix().length());
@@ -251,7 +255,8 @@ public final class FolderExport implements Transfer {
         }
         Path _ = allowed.open(folder);
         try {
-            LedgerMigration.compareNotes(putBack.get().ledger(), selectedPath, new Excludes(request.excludes()), compared,
+            LedgerMigration.compareNotes(putBack.get().ledger(), selectedPath, new Excludes(request.excludes()),
+                    compared,
                     throttle);
         } catch (IOException e) {
             compared.report(Kind.NOTE_UNREAD, ShareNames.NOTE, Posix.reason(e));

@@ -1,5 +1,15 @@
 package io.spillway.transfer.export;
 
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.LedgerEntry;
 import io.spillway.cluster.api.object.ObjectReader.VersionListing;
@@ -11,15 +21,6 @@ import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.TransferRequest.Option;
 import io.spillway.transfer.bucket.VersionScan;
 import io.spillway.transfer.free.ShareLedger;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.Deque;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Lists what a put-back has to account for, from the ledger: all of a share, or one file or folder in it. */
 final class FreedListing {

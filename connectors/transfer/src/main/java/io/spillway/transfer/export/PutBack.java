@@ -1,5 +1,15 @@
 package io.spillway.transfer.export;
 
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStat;
@@ -19,15 +29,6 @@ import io.spillway.transfer.free.LedgerMigration;
 import io.spillway.transfer.free.Quarantine;
 import io.spillway.transfer.free.ShareLedger;
 import io.spillway.transfer.smb.SmbTree;
-import java.io.IOException;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,7 +77,8 @@ final class PutBack {
         for (FreedListing listing = list(request, ""); listing.hasNext();) {
             throttle.throwIfStopped();
             FreedListing.Page page = listing.nextPage();
-            Optional<Skipped> foreign = page.skipped().stream().filter(file -> file.kind() == Kind.OTHER_SHARE).findFirst();
+            Optional<Skipped> foreign = page.skipped().stream().filter(file -> file.kind() == Kind.OTHER_SHARE)
+                    .findFirst();
             if (page.versions().isEmpty() && foreign.isPresent()) {
                 throw new TransferException.Refused("these files were not freed from " + Shell.quote(ledger.address())
                         + "; the first one was " + Shell.quote(foreign.get().detail()) + ". If the share has moved, or"
@@ -92,10 +94,12 @@ final class PutBack {
                     + " give the path from the root of the share, as it was spelled at the offload,"
                     + " or look among the bucket's deleted objects");
         }
-        String place = ledger.address() + request.putBackPath().filter(path -> !path.isEmpty()).map("/"::concat).orElse("");
+        String place = ledger.address()
+                + request.putBackPath().filter(path -> !path.isEmpty()).map("/"::concat).orElse("");
         String remedy = "To get offloaded files that somebody has deleted, add --all";
         if (!ledger.isRecorded() || !tree.exists(request.putBackPath().orElse(""))) {
-            throw new TransferException.Refused("the ledger has no freed file for " + Shell.quote(place) + ". " + remedy);
+            throw new TransferException.Refused(
+                    "the ledger has no freed file for " + Shell.quote(place) + ". " + remedy);
         }
         return new Notice("No freed file is missing there. " + remedy + ".", false);
     }
@@ -162,7 +166,9 @@ final class PutBack {
     }
 
     private Optional<Quarantine> findQuarantine() throws IOException {
-        return tree instanceof SmbTree server ? Quarantine.find(server) : Quarantine.find(FileNames.path(ledger.address()));
+        return tree instanceof SmbTree server
+                ? Quarantine.find(server)
+                : Quarantine.find(FileNames.path(ledger.address()));
     }
 
     /** Moves a file out of the quarantine into its folder, which must exist. Returns false if it is not there. */

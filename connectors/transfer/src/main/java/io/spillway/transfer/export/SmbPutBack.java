@@ -1,5 +1,22 @@
 package io.spillway.transfer.export;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.stream.Stream;
+
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectFilters;
@@ -28,22 +45,6 @@ import io.spillway.transfer.smb.SmbAttributes;
 import io.spillway.transfer.smb.SmbAttributes.Loss;
 import io.spillway.transfer.smb.SmbTree;
 import io.spillway.transfer.smb.SmbWriter;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.NoSuchFileException;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.stream.Stream;
 
 /** Puts files back into a share on an SMB server, with their owners, ACLs, streams, times and flags. */
 public final class SmbPutBack implements Transfer {
@@ -110,7 +111,8 @@ public final class SmbPutBack implements Transfer {
         if (name.isEmpty() || Stream.of(name.split("/")).anyMatch(ShareNames.QUARANTINE::equalsIgnoreCase)) {
             obstacle = Optional.of("it would be inside a folder of the appliance");
         } else if (metadataOf(version).isLink() || version.attributes().system(ObjectFilters.MANIFEST).isPresent()) {
-            obstacle = Optional.of("links and Swift large objects cannot be written over SMB; use spillway bucket export");
+            obstacle = Optional
+                    .of("links and Swift large objects cannot be written over SMB; use spillway bucket export");
         }
         return obstacle.<Item>map(why -> new Skipped(name, Kind.BAD_NAME, why))
                 .orElseGet(() -> new ReturningFile(name, version));

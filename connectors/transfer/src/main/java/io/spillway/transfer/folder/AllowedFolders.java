@@ -1,10 +1,5 @@
 package io.spillway.transfer.folder;
 
-import io.spillway.line.timeout.CallTimeout;
-import io.spillway.line.timeout.FolderWatch;
-import io.spillway.transfer.TransferException;
-import io.spillway.transfer.TransferException.Refused;
-import io.spillway.transfer.TransferRequest.Folder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +13,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+
+import io.spillway.line.timeout.CallTimeout;
+import io.spillway.line.timeout.FolderWatch;
+import io.spillway.transfer.TransferException;
+import io.spillway.transfer.TransferException.Refused;
+import io.spillway.transfer.TransferRequest.Folder;
 
 /**
  * Decides which folders of this node transfers of one direction may use.

@@ -1,11 +1,5 @@
 package io.spillway.transfer.folder;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.cluster.api.object.ImportedAttributes;
-import io.spillway.cluster.api.object.ObjectFilters;
-import io.spillway.cluster.api.object.ObjectStat;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -16,6 +10,13 @@ import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.UUID;
+
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ImportedAttributes;
+import io.spillway.cluster.api.object.ObjectFilters;
+import io.spillway.cluster.api.object.ObjectStat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * What an import keeps of a file beyond its {@link FileMetadata}, in a system attribute that clients cannot write.
@@ -51,7 +52,8 @@ public record FileAttributes(Map<String, String> fields, Map<String, String> xat
      * @return empty if the object holds the file's mode, owner, modification time, ACLs, extended attributes and hard
      *     links
      */
-    public static Optional<String> findUnkept(FileTree tree, String name,  FileStatus status, ObjectStat object) throws IOException {
+    public static Optional<String> findUnkept(FileTree tree, String name, FileStatus status, ObjectStat object)
+            throws IOException {
         FileAttributes attributes = of(status, tree.readAttributes(name, status), object.ref().key());
         return attributes.omitsAcls() || attributes.omitsXattrs()
                 ? Optional.of("ACL, streams or extended attributes over 16 KiB")

@@ -1,8 +1,5 @@
 package io.spillway.transfer.folder;
 
-import io.spillway.cluster.api.imports.DirectObject;
-import io.spillway.line.BulkInput;
-import io.spillway.line.pace.Throttle;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -13,9 +10,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 
+import io.spillway.cluster.api.imports.DirectObject;
+import io.spillway.line.BulkInput;
+import io.spillway.line.pace.Throttle;
+
 /** Rereads a file for the parts of an upload. The store compares each block with the file's first read. */
 record FileContent(FileTree tree, String name, FileStatus listed, Throttle throttle) implements DirectObject.Content {
-    
+
     /** Parts travel on virtual threads, whose carriers a hung share would block. Each part uses one thread here. */
     private static final Executor READERS = Executors
             .newCachedThreadPool(Thread.ofPlatform().daemon().name("reread-", 0).factory());

@@ -1,10 +1,11 @@
 package io.spillway.transfer.folder;
 
-import io.spillway.transfer.TransferException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.spillway.transfer.TransferException;
 
 /**
  * The files below one folder, on a file system of this machine or on a file server. A name is relative to that folder,

@@ -1,5 +1,13 @@
 package io.spillway.transfer.folder;
 
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
 import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
@@ -25,13 +33,6 @@ import io.spillway.transfer.bucket.Forecast;
 import io.spillway.transfer.bucket.OffloadTargets;
 import io.spillway.transfer.bucket.PacksAhead;
 import io.spillway.transfer.folder.FolderWalk.Entry;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Copies a folder into a bucket. Each object gets its file's modification time as its last-modified time. */
 public final class FolderImport implements Transfer {
@@ -123,7 +124,7 @@ public final class FolderImport implements Transfer {
 
     private TopFolder readTopFolder() throws IOException, TransferException {
         tree.requireReachable();
-        return tree.readTopFolder( TopFolder.depthOf(request.prefix()));
+        return tree.readTopFolder(TopFolder.depthOf(request.prefix()));
     }
 
     TopFolder topFolder() {
@@ -158,7 +159,7 @@ public final class FolderImport implements Transfer {
     public FolderWalk walk(String after, Excludes excludes) throws TransferException {
         try {
             topFolder = readTopFolder().withoutOversizedAcls();
-            return new FolderWalk(tree, after, excludes,  FolderWalk.BATCH);
+            return new FolderWalk(tree, after, excludes, FolderWalk.BATCH);
         } catch (IOException e) {
             throw new TransferException.Unreachable(unreadable(e));
         }
@@ -250,8 +251,6 @@ public final class FolderImport implements Transfer {
             }
         });
     }
-
-    
 
     /** Files that share one page of the bucket, their syncs and one log command. */
     private final class Batch extends ItemBatch implements PacksAhead.Packable {

@@ -1,9 +1,5 @@
 package io.spillway.transfer.folder;
 
-import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.transfer.Excludes;
-import io.spillway.transfer.Finding.Kind;
-import io.spillway.transfer.ShareNames;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -20,6 +16,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.transfer.Excludes;
+import io.spillway.transfer.Finding.Kind;
+import io.spillway.transfer.ShareNames;
 
 /**
  * Walks a tree depth first, each folder in the order of its names, so that one name is enough to resume. Follows no
@@ -201,7 +202,7 @@ public final class FolderWalk {
             examined = true;
         }
 
-        private Entry enter( FileStatus status, BooleanSupplier mayReadName) throws IOException {
+        private Entry enter(FileStatus status, BooleanSupplier mayReadName) throws IOException {
             String prefix = name + "/";
             if (tree.isOwnFolder(name)) {
                 return new Entry.LeftOut(prefix, Kind.OWN_FOLDER, "");
@@ -214,7 +215,7 @@ public final class FolderWalk {
             }
             Level level = new Level(prefix, resumeBelow, mayReadName);
             contents = Optional.of(level);
-            return new Entry.Found(prefix,  status, level.empty);
+            return new Entry.Found(prefix, status, level.empty);
         }
     }
 

@@ -1,7 +1,5 @@
 package io.spillway.transfer.folder;
 
-import io.spillway.transfer.TransferException;
-import io.spillway.transfer.TransferRequest.Folder;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -9,6 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.SortedMap;
+
+import io.spillway.transfer.TransferException;
+import io.spillway.transfer.TransferRequest.Folder;
 
 /** A folder of this machine, which may be the mount of a share. */
 public final class LocalTree implements FileTree {

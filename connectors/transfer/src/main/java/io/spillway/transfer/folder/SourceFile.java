@@ -1,12 +1,5 @@
 package io.spillway.transfer.folder;
 
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
-
-import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
-import io.spillway.cluster.api.object.ObjectSource;
-import io.spillway.line.pace.Throttle;
-import io.spillway.transfer.PartsDigest;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -19,6 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SortedMap;
+
+import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.object.ObjectSource;
+import io.spillway.line.pace.Throttle;
+import io.spillway.transfer.PartsDigest;
+
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 /**
  * The bytes of a file, link or folder as the body of a write. The last read fails if the file has changed since it was

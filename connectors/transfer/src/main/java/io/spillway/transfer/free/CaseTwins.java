@@ -1,6 +1,5 @@
 package io.spillway.transfer.free;
 
-import io.spillway.transfer.folder.FileTree;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -12,6 +11,8 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+
+import io.spillway.transfer.folder.FileTree;
 
 /**
  * Finds the names that differ only in case from another in their folder. Samba lists both, but takes one for the other

@@ -1,10 +1,5 @@
 package io.spillway.transfer.free;
 
-import io.spillway.cluster.api.object.ObjectStat;
-import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.folder.FileTree;
-import io.spillway.transfer.folder.Posix;
-import io.spillway.transfer.folder.SourceFile;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.LinkedHashMap;
@@ -13,6 +8,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.FileTree;
+import io.spillway.transfer.folder.Posix;
+import io.spillway.transfer.folder.SourceFile;
 import org.jspecify.annotations.Nullable;
 
 /** A file on its way through the checks. It counts as safe until one of them gives a reason to keep it. */

@@ -1,5 +1,14 @@
 package io.spillway.transfer.free;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.BatchReads;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
@@ -10,14 +19,6 @@ import io.spillway.line.pace.Throttle;
 import io.spillway.transfer.ItemBatch;
 import io.spillway.transfer.PartsDigest;
 import io.spillway.transfer.free.ShareFolder.OpenFile;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 
 /** Compares the bytes of files with their objects, and keeps each file that differs. */
 record ContentCheck(ContainerName bucket, ShareFolder tree, BatchReads reads, Throttle throttle) {

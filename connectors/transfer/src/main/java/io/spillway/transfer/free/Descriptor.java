@@ -1,17 +1,5 @@
 package io.spillway.transfer.free;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-
-import io.spillway.cluster.api.file.FileTrees;
-import io.spillway.transfer.folder.FileAcls;
-import io.spillway.transfer.folder.FileNames;
-import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.folder.FileTree;
-import io.spillway.transfer.folder.Libc;
-import io.spillway.transfer.folder.LocalTree;
-import io.spillway.transfer.folder.Posix;
-import io.spillway.transfer.folder.Xattrs;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
@@ -32,6 +20,19 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Set;
 import java.util.stream.Stream;
+
+import io.spillway.cluster.api.file.FileTrees;
+import io.spillway.transfer.folder.FileAcls;
+import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.FileTree;
+import io.spillway.transfer.folder.Libc;
+import io.spillway.transfer.folder.LocalTree;
+import io.spillway.transfer.folder.Posix;
+import io.spillway.transfer.folder.Xattrs;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
 
 /** An open file or folder of a share on this machine. It was reached without following any symbolic link. */
 final class Descriptor implements ShareFolder, ShareFolder.OpenFile {
@@ -92,13 +93,13 @@ final class Descriptor implements ShareFolder, ShareFolder.OpenFile {
         return new Descriptor(child(name), FileNames.resolve(openedAt, name), 0);
     }
 
-    @Override public
-    Descriptor openFolder(String relative) throws IOException {
+    @Override
+    public Descriptor openFolder(String relative) throws IOException {
         return descend(relative, /* creates= */ false);
     }
 
-    @Override public
-    Descriptor createFolder(String relative) throws IOException {
+    @Override
+    public Descriptor createFolder(String relative) throws IOException {
         return descend(relative, /* creates= */ true);
     }
 
@@ -229,16 +230,16 @@ final class Descriptor implements ShareFolder, ShareFolder.OpenFile {
         return FileStatus.read(handle);
     }
 
-    @Override public
-    void requireInPlace() throws IOException {
+    @Override
+    public void requireInPlace() throws IOException {
         // A share that ignores case may spell the path differently.
         if (!FileNames.text(Files.readSymbolicLink(handle)).equalsIgnoreCase(FileNames.text(openedAt))) {
             throw new NoSuchFileException(openedAt.toString());
         }
     }
 
-    @Override public
-    ByteBuffer fill(ByteBuffer buffer) throws IOException {
+    @Override
+    public ByteBuffer fill(ByteBuffer buffer) throws IOException {
         while (buffer.hasRemaining() && Posix.read(number, openedAt, buffer) > 0) {
             // A read may return fewer bytes than were asked for.
         }
@@ -246,7 +247,8 @@ final class Descriptor implements ShareFolder, ShareFolder.OpenFile {
     }
 
     /** Asks for a read lease, which Linux refuses while any process has the file open or mapped for writing. */
-    @Override public boolean hasWriter() throws IOException {
+    @Override
+    public boolean hasWriter() throws IOException {
         try {
             // A writer that breaks the lease would otherwise send SIGIO, which ends the process.
             control(F_SETSIG, SIGURG);
@@ -299,7 +301,8 @@ final class Descriptor implements ShareFolder, ShareFolder.OpenFile {
                 && first.modified().equals(second.modified());
     }
 
-    @Override public void sync() throws IOException {
+    @Override
+    public void sync() throws IOException {
         FileTrees.sync(handle);
     }
 

@@ -1,7 +1,5 @@
 package io.spillway.transfer.free;
 
-import io.spillway.transfer.folder.FileNames;
-import io.spillway.transfer.folder.FileTree;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayDeque;
@@ -11,6 +9,9 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+
+import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.folder.FileTree;
 
 /**
  * Finds the files that a program treats as one document together with others: a repository, a package, a sidecar. They

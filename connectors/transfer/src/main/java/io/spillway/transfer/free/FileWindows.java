@@ -1,5 +1,12 @@
 package io.spillway.transfer.free;
 
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
 import io.spillway.line.pace.Throttle;
 import io.spillway.transfer.Excludes;
 import io.spillway.transfer.Finding;
@@ -8,12 +15,6 @@ import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.FileTree;
 import io.spillway.transfer.folder.FolderWalk;
 import io.spillway.transfer.folder.FolderWalk.Entry;
-import java.io.IOException;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.Predicate;
 
 /** Lists a tree in windows of files, each of which a job checks together and then records with one checkpoint. */
 final class FileWindows {
@@ -32,9 +33,9 @@ final class FileWindows {
     }
 
     /** Lists the files whose removal frees space. Folders, links and empty files always stay. */
-    static FileWindows ofShare(FileTree tree, String after, Excludes excludes,  Throttle throttle)
+    static FileWindows ofShare(FileTree tree, String after, Excludes excludes, Throttle throttle)
             throws IOException {
-        return new FileWindows(new FolderWalk(tree, after, excludes,  FolderWalk.BATCH),
+        return new FileWindows(new FolderWalk(tree, after, excludes, FolderWalk.BATCH),
                 status -> status.type() == FileStatus.FILE && status.size() > 0, throttle);
     }
 

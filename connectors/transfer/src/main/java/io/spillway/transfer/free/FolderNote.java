@@ -1,11 +1,5 @@
 package io.spillway.transfer.free;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.spillway.cluster.api.name.Shell;
-import io.spillway.transfer.ShareNames;
-import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.free.ShareFolder.OpenFile;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;
@@ -15,6 +9,13 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Collectors;
+
+import io.spillway.cluster.api.name.Shell;
+import io.spillway.transfer.ShareNames;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.free.ShareFolder.OpenFile;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * The text file that tells a folder's users which files have left, and how to get them back.
@@ -27,9 +28,9 @@ record FolderNote(ShareFolder folder, String owner) {
             To get one back, ask your administrator to run the command above its name, or
             to use "Put back" on the dashboard. Some may be back already.
             """;
-    
 
-    void append(FreeRequest request, String relative, List<CheckedFile> files, Instant now, String advice) throws IOException {
+    void append(FreeRequest request, String relative, List<CheckedFile> files, Instant now, String advice)
+            throws IOException {
         String command = Shell.command("spillway", "bucket", "put-back", request.bucketAndPrefix(),
                 request.folder().path())
                 + (relative.isEmpty() ? "" : " " + Shell.quote((relative.startsWith("-") ? "./" : "") + relative))

@@ -1,10 +1,5 @@
 package io.spillway.transfer.free;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.spillway.transfer.ShareNames;
-import io.spillway.transfer.folder.FileNames;
-import io.spillway.transfer.folder.FileStatus;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URLDecoder;
@@ -19,7 +14,13 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+
+import io.spillway.transfer.ShareNames;
+import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.folder.FileStatus;
 import org.jspecify.annotations.Nullable;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Reads the notes of a share, which were the only list of freed files in format 26. */
 record Format26Notes(Path root) {
@@ -60,9 +61,11 @@ record Format26Notes(Path root) {
         }
     }
 
-    private static <E extends Exception> boolean visitMissing(FolderNote note, Descriptor folder,  Visitor<E> visitor) throws IOException, E {
+    private static <E extends Exception> boolean visitMissing(FolderNote note, Descriptor folder, Visitor<E> visitor)
+            throws IOException, E {
         Set<String> cut = new HashSet<>();
-        try (Descriptor file = (Descriptor) note.open(); BufferedReader lines = Files.newBufferedReader(file.handle())) {
+        try (Descriptor file = (Descriptor) note.open();
+                BufferedReader lines = Files.newBufferedReader(file.handle())) {
             for (String line = readLine(lines); line != null; line = readLine(lines)) {
                 Matcher item = ITEM.matcher(line);
                 Matcher damaged = DAMAGED_ITEM.matcher(line);

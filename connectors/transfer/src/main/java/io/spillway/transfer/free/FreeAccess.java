@@ -1,12 +1,13 @@
 package io.spillway.transfer.free;
 
+import java.nio.file.Path;
+import java.util.OptionalLong;
+
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferException.Refused;
 import io.spillway.transfer.TransferRequest.Folder;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.smb.SmbShares;
-import java.nio.file.Path;
-import java.util.OptionalLong;
 
 /**
  * What jobs may reach on this node.

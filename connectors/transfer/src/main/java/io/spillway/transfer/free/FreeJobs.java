@@ -1,5 +1,11 @@
 package io.spillway.transfer.free;
 
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.job.JobAction;
 import io.spillway.cluster.api.job.JobRefusedException;
@@ -23,11 +29,6 @@ import io.spillway.transfer.Tally.Amount;
 import io.spillway.transfer.TransferRequest.Folder;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.free.FreeProgress.Phase;
-import java.time.Instant;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.Function;
-import java.util.random.RandomGenerator;
 
 /** Runs the jobs that free shares. Cancelling one moves its files from the quarantine back into place. */
 public final class FreeJobs extends JobRunner<FreeJob> {

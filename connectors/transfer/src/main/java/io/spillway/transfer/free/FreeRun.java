@@ -1,5 +1,18 @@
 package io.spillway.transfer.free;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
 import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.job.JobRun;
 import io.spillway.cluster.api.job.JobState;
@@ -21,18 +34,6 @@ import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.free.FreeProgress.Phase;
 import io.spillway.transfer.free.FreeProgress.Total;
 import io.spillway.transfer.smb.SmbTree;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -239,7 +240,8 @@ final class FreeRun {
 
     private void plan(Share share, ShareFolder root) throws IOException, TransferException, ObjectStoreException {
         if (root.tree().isEmpty("")) {
-            throw new Refused(request.folder().path() + " is empty; " + (share.isOnSmb() ? "check the address" : "mount the share"));
+            throw new Refused(request.folder().path() + " is empty; "
+                    + (share.isOnSmb() ? "check the address" : "mount the share"));
         }
         if (!share.showsOpenFiles() && !request.listOnly() && request.grace().compareTo(MIN_REMOTE_GRACE) < 0) {
             throw new Refused("files on " + share.fileSystem()
@@ -275,15 +277,17 @@ final class FreeRun {
     private List<String> describePlan(Share share) throws ObjectStoreException {
         List<String> notices = new ArrayList<>();
         if (share.isOnSmb()) {
-            notices.add("Files that an SMB client has open stay. Programs on the server itself and NFS clients cannot be"
-                    + " seen; a file that they write during the grace period returns to its folder. The server's"
-                    + " snapshots and recycle bin hold the space until they expire.");
+            notices.add(
+                    "Files that an SMB client has open stay. Programs on the server itself and NFS clients cannot be"
+                            + " seen; a file that they write during the grace period returns to its folder. The server's"
+                            + " snapshots and recycle bin hold the space until they expire.");
         } else if (!share.isLocal()) {
             notices.add("On " + share.fileSystem() + ", open files cannot be seen. A file that is written during the"
                     + " grace period returns to its folder. The server's snapshots hold the space until they expire.");
         }
         if (ledger.isKept()) {
-            notices.add("Without a receipt, or a recovery test of this bucket within a week, the job first runs that test.");
+            notices.add(
+                    "Without a receipt, or a recovery test of this bucket within a week, the job first runs that test.");
         }
         if (jobs.store.versioning(owner, request.bucket()) != Versioning.ENABLED) {
             notices.add((request.listOnly()
@@ -339,7 +343,8 @@ final class FreeRun {
     }
 
     /** Nothing says why the files of an unknown job were safe, so they return, and are checked like all others. */
-    private void prepare(Share share, Quarantine quarantine) throws IOException, TransferException, ObjectStoreException {
+    private void prepare(Share share, Quarantine quarantine)
+            throws IOException, TransferException, ObjectStoreException {
         enableVersioning();
         migrate();
         if (ledger.isKept() && ledger.listOverlappingShares().stream()

@@ -1,8 +1,9 @@
 package io.spillway.transfer.free;
 
+import java.time.Instant;
+
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.transfer.folder.FileMetadata;
-import java.time.Instant;
 
 /** A file as the note of its folder lists it. */
 record FreedFile(String name, Instant modified, long size) {

@@ -1,5 +1,22 @@
 package io.spillway.transfer.free;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.object.BatchReads;
@@ -17,22 +34,6 @@ import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.FolderWalk;
 import io.spillway.transfer.folder.Posix;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,14 +79,16 @@ public final class LedgerMigration {
     }
 
     /** Migrates each share of format 26 that contains this mounted share or lies in it, unless that is done. */
-    public static void migrate(ShareLedger ledger, Prefix trust, Throttle throttle) throws IOException, ObjectStoreException {
+    public static void migrate(ShareLedger ledger, Prefix trust, Throttle throttle)
+            throws IOException, ObjectStoreException {
         if (!ledger.isKept() || ledger.isOnSmb()) {
             return;
         }
         for (String address : findUnmigrated(ledger)) {
             Optional<String> prefix = prefixOf(address, ledger);
             if (prefix.isPresent()) {
-                new LedgerMigration(new ShareLedger(ledger.jobs(), ledger.bucket(), prefix.get(), address), throttle).run(trust);
+                new LedgerMigration(new ShareLedger(ledger.jobs(), ledger.bucket(), prefix.get(), address), throttle)
+                        .run(trust);
             }
         }
     }
@@ -127,7 +130,8 @@ public final class LedgerMigration {
                 entered += copies.size();
                 lost += names.size() - copies.size();
                 names.stream().filter(name -> !copies.containsKey(name)).forEach(name -> LOG
-                        .warn("The note of {} lists {}, of which the bucket has no copy", ledger.address(), Shell.quote(name)));
+                        .warn("The note of {} lists {}, of which the bucket has no copy", ledger.address(),
+                                Shell.quote(name)));
                 enter(copies.values().stream().toList(), /* doubtful= */ false);
             }
 
@@ -195,7 +199,8 @@ public final class LedgerMigration {
                     .map(versions -> versions.getFirst().stat())
                     .filter(version -> mayBeFreed.test(ledger.nameOf(version)) && isAbsent(ledger.nameOf(version)))
                     .map(version -> version.ref().key()).toList();
-            enter(List.copyOf(ledger.findVersions(missing, version -> FileAttributes.storedIn(version).isPresent()).values()),
+            enter(List.copyOf(
+                    ledger.findVersions(missing, version -> FileAttributes.storedIn(version).isPresent()).values()),
                     /* doubtful= */ true);
         }
     }
@@ -207,7 +212,8 @@ public final class LedgerMigration {
      */
     public static void compareNotes(ShareLedger ledger, String path, Excludes excludes, Tally tally, Throttle throttle)
             throws IOException, ObjectStoreException {
-        Predicate<String> isWanted = name -> (path.isEmpty() || ShareLedger.contains(path, name)) && !excludes.matches(name);
+        Predicate<String> isWanted = name -> (path.isEmpty() || ShareLedger.contains(path, name))
+                && !excludes.matches(name);
         new LedgerMigration(ledger, throttle).walk(path, new Findings() {
             @Override
             public void addFiles(List<String> names, Map<String, ObjectStat> copies) throws ObjectStoreException {
@@ -227,7 +233,8 @@ public final class LedgerMigration {
             @Override
             public void addDamage(String folder, String reason) {
                 // A pattern such as *.txt matches the note, but does not exclude the files that it lists.
-                if (!ledger.isKept() && (folder.isEmpty() || !excludes.matches(folder.substring(0, folder.length() - 1)))) {
+                if (!ledger.isKept()
+                        && (folder.isEmpty() || !excludes.matches(folder.substring(0, folder.length() - 1)))) {
                     report(Kind.NOTE_UNREAD, folder + ShareNames.NOTE, reason);
                 }
             }

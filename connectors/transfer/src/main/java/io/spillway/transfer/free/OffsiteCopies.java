@@ -1,12 +1,13 @@
 package io.spillway.transfer.free;
 
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.line.pace.Throttle;
 import io.spillway.transfer.TransferException.Unreachable;
-import java.time.Instant;
-import java.util.List;
-import java.util.Optional;
 
 /** Judges whether the objects of one bucket would survive the loss of this site. An instance serves one pass. */
 public interface OffsiteCopies {

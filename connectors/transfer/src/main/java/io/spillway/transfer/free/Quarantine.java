@@ -1,8 +1,5 @@
 package io.spillway.transfer.free;
 
-import io.spillway.transfer.ShareNames;
-import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.smb.SmbTree;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -13,12 +10,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.transfer.ShareNames;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.smb.SmbTree;
+
 /**
  * The folder {@code .spillway-quarantine/JOB} in the root of a share, where files wait under their former paths. Its
  * contents are the only record of what a job has moved, so a crash cannot separate the record from the files.
  */
 public final class Quarantine implements Closeable {
-    
 
     private final ShareFolder share;
     private final ShareFolder jobs;
@@ -76,7 +76,8 @@ public final class Quarantine implements Closeable {
     }
 
     /** Moves checked files of one folder here, and gives an outcome to each file that stays. */
-    void moveIn(FreeJob job, String folder, List<CheckedFile> files, Share origin, Instant now, String advice) throws IOException {
+    void moveIn(FreeJob job, String folder, List<CheckedFile> files, Share origin, Instant now, String advice)
+            throws IOException {
         try (ShareFolder from = share.openFolder(folder); ShareFolder to = jobs.createFolder(job.id() + "/" + folder)) {
             var note = new FolderNote(from, jobs.owner());
             // The note comes first, so that no crash leaves a file missing without an explanation.
@@ -92,7 +93,7 @@ public final class Quarantine implements Closeable {
             }
             to.sync();
             from.sync();
-            
+
         }
     }
 
@@ -175,8 +176,6 @@ public final class Quarantine implements Closeable {
             }
         }
     }
-
-    
 
     /**
      * Returns whether the quarantine of any job has this folder. Such a job may have been killed while it wrote the

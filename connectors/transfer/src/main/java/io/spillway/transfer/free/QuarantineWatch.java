@@ -1,20 +1,5 @@
 package io.spillway.transfer.free;
 
-import io.spillway.cluster.api.alarm.AlarmBook;
-import io.spillway.cluster.api.alarm.AlarmKind;
-import io.spillway.cluster.api.job.JobRefusedException;
-import io.spillway.cluster.api.name.NamespaceName;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.line.timeout.FolderWatch;
-import io.spillway.transfer.ShareNames;
-import io.spillway.transfer.TransferException;
-import io.spillway.transfer.folder.AllowedFolders;
-import io.spillway.transfer.folder.FileNames;
-import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.folder.FileTree;
-import io.spillway.transfer.folder.LocalTree;
-import io.spillway.transfer.smb.SmbAddress;
-import io.spillway.transfer.smb.SmbTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
@@ -30,6 +15,22 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.job.JobRefusedException;
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.line.timeout.FolderWatch;
+import io.spillway.transfer.ShareNames;
+import io.spillway.transfer.TransferException;
+import io.spillway.transfer.folder.AllowedFolders;
+import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.FileTree;
+import io.spillway.transfer.folder.LocalTree;
+import io.spillway.transfer.smb.SmbAddress;
+import io.spillway.transfer.smb.SmbTree;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -159,7 +160,8 @@ public final class QuarantineWatch {
     private static boolean holdsFiles(FileTree tree, String folder) throws IOException {
         var found = new AtomicBoolean();
         tree.list(folder, name -> {
-            found.set(tree.stat(folder + "/" + name).type() != FileStatus.FOLDER || holdsFiles(tree, folder + "/" + name));
+            found.set(tree.stat(folder + "/" + name).type() != FileStatus.FOLDER
+                    || holdsFiles(tree, folder + "/" + name));
             return !found.get();
         });
         return found.get();

@@ -1,5 +1,16 @@
 package io.spillway.transfer.free;
 
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.BatchReads;
 import io.spillway.cluster.api.object.ObjectStat;
@@ -11,16 +22,6 @@ import io.spillway.transfer.folder.FileMetadata;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.free.FreeProgress.Phase;
 import io.spillway.transfer.smb.SmbAttributes;
-import java.io.IOException;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Decides which files of one pass are safe to remove.
@@ -71,7 +72,8 @@ record SafetyCheck(FreeJob job, Share share, ShareFolder tree, BatchReads reads,
         checkMetadata(files);
         for (String target : CheckedFile.stillSafe(files).stream().map(CheckedFile::target).distinct().toList()) {
             offsite.proveRecovery(target, job.begun(), throttle).ifPresent(gap -> files.stream()
-                    .filter(file -> file.target().equals(target)).forEach(file -> file.keepOnShare(Outcome.NOT_REHEARSED, gap)));
+                    .filter(file -> file.target().equals(target))
+                    .forEach(file -> file.keepOnShare(Outcome.NOT_REHEARSED, gap)));
         }
         var contents = new ContentCheck(job.request().bucket(), tree, reads, throttle);
         if (isInQuarantine()) {
@@ -140,9 +142,10 @@ record SafetyCheck(FreeJob job, Share share, ShareFolder tree, BatchReads reads,
             } else if (file.status().size() != file.object().size()) {
                 file.keepOnShare(Outcome.CHANGED, "size");
             } else if (file.confirmUnused(folder, share)) {
-                FileAttributes.findUnkept(folder.tree(), file.fileName(),  file.status(), file.object())
+                FileAttributes.findUnkept(folder.tree(), file.fileName(), file.status(), file.object())
                         .ifPresent(attribute -> file.keepOnShare(Outcome.CHANGED, attribute));
-                if (SmbAttributes.isEncrypted(FileAttributes.storedIn(file.object()).orElse(FileAttributes.PLAIN).xattrs())) {
+                if (SmbAttributes
+                        .isEncrypted(FileAttributes.storedIn(file.object()).orElse(FileAttributes.PLAIN).xattrs())) {
                     file.keepOnShare(Outcome.FAILED, "the server encrypts it for its owner, which a put-back cannot");
                 }
                 if (share.isLocal()) {
@@ -168,7 +171,7 @@ record SafetyCheck(FreeJob job, Share share, ShareFolder tree, BatchReads reads,
         Instant arrived = file.status().changed();
         try {
             if (arrived.isAfter(copied)) {
-                // A return from the quarantine changes it too. 
+                // A return from the quarantine changes it too.
                 Instant born = folder.readBirthTime(file.fileName());
                 arrived = born.isAfter(file.status().modified()) ? born : copied;
             }

@@ -1,13 +1,14 @@
 package io.spillway.transfer.free;
 
-import io.spillway.transfer.folder.FileNames;
-import io.spillway.transfer.folder.FileTree;
-import io.spillway.transfer.folder.LocalTree;
-import io.spillway.transfer.smb.SmbTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
+
+import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.folder.FileTree;
+import io.spillway.transfer.folder.LocalTree;
+import io.spillway.transfer.smb.SmbTree;
 
 /**
  * The root of a share, the type of its file system, and what the service may do there.

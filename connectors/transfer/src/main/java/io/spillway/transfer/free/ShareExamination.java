@@ -1,5 +1,12 @@
 package io.spillway.transfer.free;
 
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.verdict.ShareClaims;
 import io.spillway.transfer.Excludes;
@@ -9,12 +16,6 @@ import io.spillway.transfer.folder.FileAttributes;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.folder.ReadEvidence;
-import java.io.IOException;
-import java.time.Instant;
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.regex.Pattern;
 
 /** Gathers, during the walk of a plan, what speaks against freeing a share as a whole. */
 final class ShareExamination {
@@ -63,7 +64,8 @@ final class ShareExamination {
                     + " each alternative");
         }
         Optional<String> noReads = share.isLocal()
-                ? io.spillway.transfer.survey.Share.of(FileNames.path(share.address()), List.of(), Set.of()).findDisabledAccessTimes()
+                ? io.spillway.transfer.survey.Share.of(FileNames.path(share.address()), List.of(), Set.of())
+                        .findDisabledAccessTimes()
                 : reads.findDoubt();
         return Doubts.NONE.with(ShareClaims.EXCLUDES_MATCH, unmatched.stream().map(Shell::quote)
                 .reduce((some, next) -> some + ", " + next).map(patterns -> "nothing on the share matches --exclude "

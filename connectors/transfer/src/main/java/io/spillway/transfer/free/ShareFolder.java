@@ -1,12 +1,13 @@
 package io.spillway.transfer.free;
 
-import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.folder.FileTree;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.time.Instant;
+
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.FileTree;
 
 /**
  * An open folder of a share, on this machine or on an SMB server. It was reached without following any symbolic link. A

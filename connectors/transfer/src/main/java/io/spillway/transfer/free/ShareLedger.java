@@ -1,5 +1,14 @@
 package io.spillway.transfer.free;
 
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -15,14 +24,6 @@ import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.FileTree;
 import io.spillway.transfer.smb.SmbAddress;
-import java.io.IOException;
-import java.nio.file.NoSuchFileException;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * The part of a bucket's ledger that concerns one share. An entry is written before its file leaves its place, and is
@@ -63,7 +64,8 @@ public record ShareLedger(FreeJobs jobs, ContainerName bucket, String prefix, St
      */
     public boolean isLeaving(ObjectStat version) {
         return entryOf(version).flatMap(entry -> jobs.find(entry.job())).filter(job -> !job.state().isOver()
-                && (job.progress().phase() == FreeProgress.Phase.VERIFY || !job.request().folder().path().equals(address)))
+                && (job.progress().phase() == FreeProgress.Phase.VERIFY
+                        || !job.request().folder().path().equals(address)))
                 .isPresent();
     }
 

@@ -1,11 +1,5 @@
 package io.spillway.transfer.free;
 
-import io.spillway.transfer.folder.FileAcls;
-import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.folder.Posix;
-import io.spillway.transfer.folder.Xattrs;
-import io.spillway.transfer.smb.SmbAttributes.Loss;
-import io.spillway.transfer.smb.SmbTree;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -20,6 +14,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+
+import io.spillway.transfer.folder.FileAcls;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.Posix;
+import io.spillway.transfer.folder.Xattrs;
+import io.spillway.transfer.smb.SmbAttributes.Loss;
+import io.spillway.transfer.smb.SmbTree;
 
 /**
  * Tries on a file of its own whether a put-back could restore what the files of a plan have. A file server decides that

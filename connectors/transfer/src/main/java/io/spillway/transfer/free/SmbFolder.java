@@ -1,15 +1,16 @@
 package io.spillway.transfer.free;
 
-import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.folder.FileTree;
-import io.spillway.transfer.folder.SourceFile;
-import io.spillway.transfer.smb.SmbTree;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileSystemException;
 import java.time.Instant;
+
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.FileTree;
+import io.spillway.transfer.folder.SourceFile;
+import io.spillway.transfer.smb.SmbTree;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,5 +1,9 @@
 package io.spillway.transfer.job;
 
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.verdict.Assessment;
@@ -13,9 +17,6 @@ import io.spillway.transfer.Tally;
 import io.spillway.transfer.Tally.Count;
 import io.spillway.transfer.TransferRequest.Option;
 import io.spillway.transfer.job.TransferJob.Phase;
-import java.time.Instant;
-import java.util.Map;
-import java.util.Objects;
 
 /** Assesses an import, offload or export from what its copy and its comparison have counted. */
 public final class CopyAssessment {

@@ -1,5 +1,16 @@
 package io.spillway.transfer.job;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -23,16 +34,6 @@ import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.job.TransferJob.Phase;
 import io.spillway.transfer.job.TransferJob.Progress;
 import io.spillway.transfer.job.TransferJob.Survey;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /**
  * Runs an export on the caller's thread, for a command that has no appliance. It makes no plan and stores no job, and

@@ -1,5 +1,11 @@
 package io.spillway.transfer.job;
 
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.imports.ObjectImports;
@@ -36,11 +42,6 @@ import io.spillway.transfer.offload.Selection;
 import io.spillway.transfer.s3.S3Import;
 import io.spillway.transfer.s3.S3Source;
 import io.spillway.transfer.smb.SmbShares;
-import java.time.InstantSource;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Opens the transfer of a job on this node.
@@ -73,7 +74,7 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
             case Route.FromFolder(Folder folder) when request.offload().isPresent() ->
                 new FolderOffload(request, job.begun(), job.progress().of(TransferJob.Phase.PLAN),
                         new FolderImport(request, openSource(request, folder), bucket, writer, forecast, throttle,
- tiering.offloadTargets()),
+                                tiering.offloadTargets()),
                         bucket, forecast.policies(), tiering.offloadTargets(), selection, throttle);
             case Route.FromFolder(Folder folder) ->
                 new FolderImport(request, openSource(request, folder), bucket, writer, forecast, throttle,

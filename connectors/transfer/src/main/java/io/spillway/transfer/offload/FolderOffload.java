@@ -1,5 +1,16 @@
 package io.spillway.transfer.offload;
 
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -27,16 +38,6 @@ import io.spillway.transfer.folder.FolderWalk;
 import io.spillway.transfer.folder.FolderWalk.Entry;
 import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.smb.SmbAddress;
-import java.io.IOException;
-import java.nio.file.NoSuchFileException;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.List;
-import java.util.Optional;
-import java.util.stream.IntStream;
 
 /**
  * An import of the files that are due, with their parent folders. Each file goes straight to its target, so the size of
@@ -105,7 +106,9 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
         try {
             if (copier.listFirstNames().stream().allMatch(ShareNames::isMadeByTheSystem)) {
                 throw new TransferException.Unreachable(request.source() + " is empty; "
-                        + (SmbAddress.isAddress(request.source()) ? "check the share on its server" : "mount the share"));
+                        + (SmbAddress.isAddress(request.source())
+                                ? "check the share on its server"
+                                : "mount the share"));
             }
         } catch (IOException e) {
             copier.requireMounted();

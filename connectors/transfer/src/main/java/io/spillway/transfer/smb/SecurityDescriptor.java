@@ -113,7 +113,8 @@ record SecurityDescriptor(int control, String owner, String group, Optional<List
             }
             // An entry that allows nothing still matters: on Samba, it keeps a group from the rights of everybody.
             if ((entry.flags & INHERIT_ONLY) == 0 && !entry.trustee.equals(writer) && (lists || entry.type == ALLOW)) {
-                readers.add(new Entry(entry.type, 0, !lists ? 0 : entry.type == ALLOW ? READ : READ_DATA, entry.trustee));
+                readers.add(
+                        new Entry(entry.type, 0, !lists ? 0 : entry.type == ALLOW ? READ : READ_DATA, entry.trustee));
             }
         }
         return protectedAcl(readers);

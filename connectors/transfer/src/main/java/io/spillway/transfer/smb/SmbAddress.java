@@ -1,11 +1,12 @@
 package io.spillway.transfer.smb;
 
-import io.spillway.transfer.TransferException.Refused;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+
+import io.spillway.transfer.TransferException.Refused;
 
 /**
  * A folder on a file server, written {@code smb://SERVER[:PORT]/SHARE[/PATH]}. Nothing in it is percent-encoded.

@@ -1,11 +1,5 @@
 package io.spillway.transfer.smb;
 
-import com.hierynomus.msdtyp.AccessMask;
-import com.hierynomus.mssmb2.SMB2CreateDisposition;
-import com.hierynomus.mssmb2.SMB2ShareAccess;
-import io.spillway.transfer.folder.FileAcls;
-import io.spillway.transfer.folder.FileAttributes;
-import io.spillway.transfer.folder.StoredAttributes;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.time.Instant;
@@ -18,6 +12,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+
+import com.hierynomus.msdtyp.AccessMask;
+import com.hierynomus.mssmb2.SMB2CreateDisposition;
+import com.hierynomus.mssmb2.SMB2ShareAccess;
+import io.spillway.transfer.folder.FileAcls;
+import io.spillway.transfer.folder.FileAttributes;
+import io.spillway.transfer.folder.StoredAttributes;
 
 /**
  * Converts what a file has on an SMB server beyond its status into extended attributes. They have the names and forms
@@ -33,8 +34,12 @@ public final class SmbAttributes {
 
     /** A kind of attribute that a server has not kept. */
     public enum Loss {
-        OWNER("owners"), ACL("ACLs"), CREATION_TIME("creation times"), MODIFICATION_TIME("modification times"),
-        FLAGS("DOS flags"), STREAMS("streams or extended attributes");
+        OWNER("owners"),
+        ACL("ACLs"),
+        CREATION_TIME("creation times"),
+        MODIFICATION_TIME("modification times"),
+        FLAGS("DOS flags"),
+        STREAMS("streams or extended attributes");
 
         private final String subject;
 
@@ -106,7 +111,8 @@ public final class SmbAttributes {
                 boolean _ = tryChange(() -> {
                     try (var stream = new SmbHandle(connection,
                             file.path() + ":" + name.substring(STREAM_PREFIX.length()),
-                            Set.of(AccessMask.FILE_WRITE_DATA), SMB2ShareAccess.ALL, SMB2CreateDisposition.FILE_CREATE)) {
+                            Set.of(AccessMask.FILE_WRITE_DATA), SMB2ShareAccess.ALL,
+                            SMB2CreateDisposition.FILE_CREATE)) {
                         stream.write(0, value, value.length - 1);
                     }
                 });
@@ -156,8 +162,8 @@ public final class SmbAttributes {
             lost.add(Loss.ACL);
         }
         // Where Samba derives a creation time, its fraction of a second varies.
-        if (stored.containsKey(CREATED) && Math.abs(readNumber(stored, CREATED) - readNumber(present, CREATED))
-                >= SmbHandle.TICKS_PER_SECOND) {
+        if (stored.containsKey(CREATED)
+                && Math.abs(readNumber(stored, CREATED) - readNumber(present, CREATED)) >= SmbHandle.TICKS_PER_SECOND) {
             lost.add(Loss.CREATION_TIME);
         }
         if (readNumber(stored, FLAGS) != readNumber(present, FLAGS)) {

@@ -1,5 +1,21 @@
 package io.spillway.transfer.smb;
 
+import java.io.IOException;
+import java.net.UnknownHostException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
 import com.hierynomus.mserref.NtStatus;
 import com.hierynomus.mssmb2.SMB2Dialect;
 import com.hierynomus.mssmb2.SMB2Packet;
@@ -19,21 +35,6 @@ import com.hierynomus.smbj.session.SMB2GuestSigningRequiredException;
 import com.hierynomus.smbj.session.Session;
 import com.hierynomus.smbj.share.DiskShare;
 import io.spillway.transfer.folder.FileTree;
-import java.io.IOException;
-import java.net.UnknownHostException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
-import java.nio.file.NoSuchFileException;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -172,7 +173,8 @@ final class SmbConnection implements AutoCloseable {
         requests.acquireUninterruptibly();
         try {
             return session
-                    .send(request.build(connection.getNegotiatedProtocol().getDialect(), session.getSessionId(), treeId))
+                    .send(request.build(connection.getNegotiatedProtocol().getDialect(), session.getSessionId(),
+                            treeId))
                     .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (IOException | ExecutionException | TimeoutException | SMBRuntimeException e) {
             throw fail(describe(e));
@@ -208,7 +210,8 @@ final class SmbConnection implements AutoCloseable {
             case STATUS_SHARING_VIOLATION, STATUS_FILE_LOCK_CONFLICT -> new FileTree.InUseException(file);
             case STATUS_NOT_SUPPORTED, STATUS_NOT_IMPLEMENTED -> new UnsupportedException(file);
             case STATUS_NOT_SAME_DEVICE ->
- new FileSystemException(file, null, "it is on another file system of the server; free that folder on its own");
+                new FileSystemException(file, null,
+                        "it is on another file system of the server; free that folder on its own");
             case STATUS_DISK_FULL -> new FileSystemException(file, null, "No space left on the share");
             case STATUS_STOPPED_ON_SYMLINK -> new FileSystemException(file, null, "its path has a symbolic link");
             case STATUS_PATH_NOT_COVERED ->

@@ -1,12 +1,13 @@
 package io.spillway.transfer.smb;
 
-import io.spillway.transfer.TransferException.Refused;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+
+import io.spillway.transfer.TransferException.Refused;
 import org.jspecify.annotations.Nullable;
 
 /** An account on a file server. No message repeats any of its values. */

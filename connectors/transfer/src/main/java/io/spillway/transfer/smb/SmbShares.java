@@ -1,18 +1,5 @@
 package io.spillway.transfer.smb;
 
-import io.spillway.cluster.api.digest.Digests;
-import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.format.FormatLevels;
-import io.spillway.cluster.api.name.NamespaceName;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.StateStore;
-import io.spillway.cluster.api.state.RowCodec;
-import io.spillway.cluster.api.state.RowLayout;
-import io.spillway.cluster.api.state.TypedTable;
-import io.spillway.transfer.TransferException;
-import io.spillway.transfer.TransferException.Refused;
-import io.spillway.transfer.TransferException.Unreachable;
-import io.spillway.transfer.TransferRequest.Folder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -26,6 +13,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+
+import io.spillway.cluster.api.digest.Digests;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatLevels;
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.StateStore;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
+import io.spillway.cluster.api.state.TypedTable;
+import io.spillway.transfer.TransferException;
+import io.spillway.transfer.TransferException.Refused;
+import io.spillway.transfer.TransferException.Unreachable;
+import io.spillway.transfer.TransferRequest.Folder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,7 +107,8 @@ public final class SmbShares {
         Stored stored = rows.find(id).orElseThrow(() -> new Unreachable(
                 "the appliance has no credentials for " + address + "; give them with --credentials FILE"));
         RefusedLogin refusal = refusals.get(id);
-        if (refusal != null && refusal.stored.equals(stored) && clock.instant().isBefore(refusal.at.plus(LOGIN_PAUSE))) {
+        if (refusal != null && refusal.stored.equals(stored)
+                && clock.instant().isBefore(refusal.at.plus(LOGIN_PAUSE))) {
             throw new Unreachable(refusal.message);
         }
         try {

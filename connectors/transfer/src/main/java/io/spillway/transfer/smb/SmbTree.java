@@ -1,15 +1,5 @@
 package io.spillway.transfer.smb;
 
-import com.hierynomus.msdtyp.AccessMask;
-import com.hierynomus.mssmb2.SMB2CreateDisposition;
-import com.hierynomus.mssmb2.SMB2CreateOptions;
-import com.hierynomus.mssmb2.SMB2ShareAccess;
-import io.spillway.transfer.TransferException;
-import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.folder.FileTree;
-import io.spillway.transfer.folder.Posix;
-import io.spillway.transfer.folder.SourceFile;
-import io.spillway.transfer.folder.TopFolder;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,6 +14,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
+import com.hierynomus.msdtyp.AccessMask;
+import com.hierynomus.mssmb2.SMB2CreateDisposition;
+import com.hierynomus.mssmb2.SMB2CreateOptions;
+import com.hierynomus.mssmb2.SMB2ShareAccess;
+import io.spillway.transfer.TransferException;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.FileTree;
+import io.spillway.transfer.folder.Posix;
+import io.spillway.transfer.folder.SourceFile;
+import io.spillway.transfer.folder.TopFolder;
 
 /** A folder on an SMB server, reached through one connection. Once that fails, the tree stays unreachable. */
 public final class SmbTree implements FileTree {
@@ -248,7 +249,8 @@ public final class SmbTree implements FileTree {
     }
 
     private void removeReader(String identity) {
-        readers.computeIfPresent(identity, (_, all) -> all.count == 1 ? null : new Readers(all.count - 1, all.accessed));
+        readers.computeIfPresent(identity,
+                (_, all) -> all.count == 1 ? null : new Readers(all.count - 1, all.accessed));
     }
 
     /** The bytes of an open file. Closing it sets the access time back. */

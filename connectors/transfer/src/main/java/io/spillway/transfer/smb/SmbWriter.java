@@ -1,15 +1,5 @@
 package io.spillway.transfer.smb;
 
-import com.hierynomus.msdtyp.AccessMask;
-import com.hierynomus.mssmb2.SMB2CreateDisposition;
-import com.hierynomus.mssmb2.SMB2CreateOptions;
-import com.hierynomus.mssmb2.SMB2ShareAccess;
-import io.spillway.transfer.ShareNames;
-import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.folder.FileTree;
-import io.spillway.transfer.folder.SourceFile;
-import io.spillway.transfer.smb.SmbAttributes.Loss;
-import io.spillway.transfer.smb.SmbTree.Opened;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +10,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+
+import com.hierynomus.msdtyp.AccessMask;
+import com.hierynomus.mssmb2.SMB2CreateDisposition;
+import com.hierynomus.mssmb2.SMB2CreateOptions;
+import com.hierynomus.mssmb2.SMB2ShareAccess;
+import io.spillway.transfer.ShareNames;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.FileTree;
+import io.spillway.transfer.folder.SourceFile;
+import io.spillway.transfer.smb.SmbAttributes.Loss;
+import io.spillway.transfer.smb.SmbTree.Opened;
 import org.jspecify.annotations.Nullable;
 
 /** Changes the files of an {@link SmbTree}. No method replaces an existing file. Thread-safe. */

@@ -1,13 +1,5 @@
 package io.spillway.transfer.survey;
 
-import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.transfer.Excludes;
-import io.spillway.transfer.ShareNames;
-import io.spillway.transfer.Transfer;
-import io.spillway.transfer.folder.FileNames;
-import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.folder.Posix;
-import io.spillway.transfer.survey.FolderReader.Entry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
@@ -28,6 +20,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
+
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.transfer.Excludes;
+import io.spillway.transfer.ShareNames;
+import io.spillway.transfer.Transfer;
+import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.Posix;
+import io.spillway.transfer.survey.FolderReader.Entry;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,5 @@
 package io.spillway.transfer.survey;
 
-import io.spillway.transfer.folder.FileNames;
-import io.spillway.transfer.smb.SmbTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +8,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+
+import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.smb.SmbTree;
 
 /**
  * A tree to survey, with the facts of its mount.

@@ -1,14 +1,5 @@
 package io.spillway.transfer.survey;
 
-import io.spillway.policy.fact.Facts;
-import io.spillway.policy.fact.Facts.ElapsedFact;
-import io.spillway.policy.fact.FolderTotals;
-import io.spillway.transfer.TransferException;
-import io.spillway.transfer.TransferException.Refused;
-import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.offload.DueFiles;
-import io.spillway.transfer.survey.FolderReader.Entry;
-import io.spillway.transfer.survey.ParallelWalk.Omission;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,6 +14,16 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
+
+import io.spillway.policy.fact.Facts;
+import io.spillway.policy.fact.Facts.ElapsedFact;
+import io.spillway.policy.fact.FolderTotals;
+import io.spillway.transfer.TransferException;
+import io.spillway.transfer.TransferException.Refused;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.offload.DueFiles;
+import io.spillway.transfer.survey.FolderReader.Entry;
+import io.spillway.transfer.survey.ParallelWalk.Omission;
 
 /**
  * Counts the regular files of a share in bounded memory, and those that are due in each scenario. The scenarios are the

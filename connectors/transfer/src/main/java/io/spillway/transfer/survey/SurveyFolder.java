@@ -1,13 +1,14 @@
 package io.spillway.transfer.survey;
 
-import io.spillway.transfer.folder.FileNames;
-import io.spillway.transfer.smb.SmbTree;
-import io.spillway.transfer.survey.FolderReader.Entry;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+
+import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.smb.SmbTree;
+import io.spillway.transfer.survey.FolderReader.Entry;
 
 /** An open folder of a survey. One thread lists it, and many examine its entries. */
 interface SurveyFolder extends Closeable {

@@ -1,7 +1,20 @@
 package io.spillway.transfer.export;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.name.ContainerName;
@@ -21,23 +34,11 @@ import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.Libc;
 import io.spillway.transfer.folder.LocalTree;
 import io.spillway.transfer.free.ShareLedger;
-import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteBuffer;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class ExportWriterTest {
     @TempDir
@@ -180,7 +181,8 @@ class ExportWriterTest {
 
     @Test
     void aPutBackKeepsEvenAnOlderFileThatAppearsDuringABatch() throws Exception {
-        putBack = Optional.of(new PutBack(new ShareLedger(null, null, "", root.toString()), new LocalTree(root, Set.of()), InstantSource.system()));
+        putBack = Optional.of(new PutBack(new ShareLedger(null, null, "", root.toString()),
+                new LocalTree(root, Set.of()), InstantSource.system()));
         try (ExportWriter writer = open()) {
             write(writer, "a");
             Files.setLastModifiedTime(Files.writeString(root.resolve("a"), "theirs"), FileTime.fromMillis(0));

@@ -1,17 +1,5 @@
 package io.spillway.transfer.folder;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.cluster.api.name.StoragePolicyName;
-import io.spillway.cluster.api.name.VersionId;
-import io.spillway.cluster.api.object.ImportedAttributes;
-import io.spillway.cluster.api.object.ObjectLock;
-import io.spillway.cluster.api.object.ObjectRef;
-import io.spillway.cluster.api.object.ObjectStat;
-import io.spillway.cluster.api.object.Tags;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
@@ -24,10 +12,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.StoragePolicyName;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ImportedAttributes;
+import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.Tags;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class FileAttributesTest {
     private static final ObjectKey KEY = new ObjectKey("a");
@@ -100,11 +101,14 @@ class FileAttributesTest {
         FileStatus status = FileStatus.of(moved);
 
         assertThat(FileAttributes.findUnkept(new LocalTree(moved, Set.of()), "", status, object)).isEmpty();
-        assertThat(FileAttributes.findUnkept(new LocalTree(moved, Set.of()), "", status, importFile(status, attributes, new ObjectKey("copy"))))
+        assertThat(FileAttributes.findUnkept(new LocalTree(moved, Set.of()), "", status,
+                importFile(status, attributes, new ObjectKey("copy"))))
                 .contains("mode");
         Files.createLink(file, moved);
-        assertThat(FileAttributes.findUnkept(new LocalTree(moved, Set.of()), "", FileStatus.of(moved), object)).contains("hard links");
+        assertThat(FileAttributes.findUnkept(new LocalTree(moved, Set.of()), "", FileStatus.of(moved), object))
+                .contains("hard links");
         Files.setAttribute(moved, "user:colour", new byte[1]);
-        assertThat(FileAttributes.findUnkept(new LocalTree(moved, Set.of()), "", status, object)).contains("extended attributes");
+        assertThat(FileAttributes.findUnkept(new LocalTree(moved, Set.of()), "", status, object))
+                .contains("extended attributes");
     }
 }

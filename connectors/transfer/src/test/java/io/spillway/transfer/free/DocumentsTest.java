@@ -1,16 +1,17 @@
 package io.spillway.transfer.free;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.Stream;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 class DocumentsTest {
     @TempDir
@@ -47,7 +48,8 @@ class DocumentsTest {
         assertThat(
                 Stream.of("a/b/c/d", "a/bc/d", "a/z", "a/b/e").map(name -> documents.findDocumentOf(name).orElse("")))
                 .containsExactly("a/b/ is a Git working tree", "", "", "a/b/ is a Git working tree");
-        assertThat(new Documents(Share.at(Files.createDirectories(root.resolve("a/b/.git/objects")), Set.of())).findDocumentOf("x")).contains("inside .git");
+        assertThat(new Documents(Share.at(Files.createDirectories(root.resolve("a/b/.git/objects")), Set.of()))
+                .findDocumentOf("x")).contains("inside .git");
         assertThat(documents.findDocumentOf("n".repeat(250) + ".html")).as("its partner's name is too long").isEmpty();
     }
 

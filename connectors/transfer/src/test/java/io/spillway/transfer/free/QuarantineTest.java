@@ -1,24 +1,5 @@
 package io.spillway.transfer.free;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import io.spillway.cluster.api.alarm.AlarmBook;
-import io.spillway.cluster.api.job.JobRunner;
-import io.spillway.cluster.api.job.JobState;
-import io.spillway.cluster.api.name.AccountName;
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.registry.StateStore;
-import io.spillway.cluster.api.transition.CopyProof;
-import io.spillway.cluster.api.verdict.ShareClaims;
-import io.spillway.transfer.Excludes;
-import io.spillway.transfer.ShareNames;
-import io.spillway.transfer.Tally;
-import io.spillway.transfer.TransferRequest;
-import io.spillway.transfer.folder.AllowedFolders;
-import io.spillway.transfer.folder.FileAcls;
-import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.folder.Xattrs;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.foreign.Arena;
@@ -39,12 +20,32 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+
+import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.job.JobRunner;
+import io.spillway.cluster.api.job.JobState;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.registry.StateStore;
+import io.spillway.cluster.api.transition.CopyProof;
+import io.spillway.cluster.api.verdict.ShareClaims;
+import io.spillway.transfer.Excludes;
+import io.spillway.transfer.ShareNames;
+import io.spillway.transfer.Tally;
+import io.spillway.transfer.TransferRequest;
+import io.spillway.transfer.folder.AllowedFolders;
+import io.spillway.transfer.folder.FileAcls;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.Xattrs;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Users change the share between the check of a file and its move or deletion. */
 class QuarantineTest {
@@ -271,7 +272,8 @@ class QuarantineTest {
     void filesWithoutAnOpenJobHaveAnAlarmUntilTheyLeave() throws Exception {
         var state = new StateStore.InMemoryStateStore();
         var granted = new AllowedFolders("free.folders", () -> List.of(root), List::of);
-        var jobs = new FreeJobs(null, null, null, null, null, null, new FreeAccess(granted, granted, null), null, new FreedSpace(state),
+        var jobs = new FreeJobs(null, null, null, null, null, null, new FreeAccess(granted, granted, null), null,
+                new FreedSpace(state),
                 new JobRunner.Host(state, () -> true, Clock.systemUTC()), null);
         var alarms = new AlarmBook(Clock.systemUTC());
         var watch = new QuarantineWatch(jobs, alarms);
@@ -307,7 +309,8 @@ class QuarantineTest {
     void theAlarmEndsWhenTheShareIsEmptied() throws Exception {
         var state = new StateStore.InMemoryStateStore();
         var granted = new AllowedFolders("free.folders", () -> List.of(root), List::of);
-        var jobs = new FreeJobs(null, null, null, null, null, null, new FreeAccess(granted, granted, null), null, new FreedSpace(state),
+        var jobs = new FreeJobs(null, null, null, null, null, null, new FreeAccess(granted, granted, null), null,
+                new FreedSpace(state),
                 new JobRunner.Host(state, () -> true, Clock.systemUTC()), null);
         var alarms = new AlarmBook(Clock.systemUTC());
         var watch = new QuarantineWatch(jobs, alarms);
@@ -364,13 +367,15 @@ class QuarantineTest {
     @ValueSource(strings = {"cifs", "smb3"})
     void aKernelMountOfSmbIsNotFreed(String type) {
         assertThatThrownBy(
-                () -> new ShareExamination(job.request(), new Share(share.address(), share.tree(), type, share.service()), Instant.EPOCH))
+                () -> new ShareExamination(job.request(),
+                        new Share(share.address(), share.tree(), type, share.service()), Instant.EPOCH))
                 .hasMessageContaining("SMB mount");
     }
 
     @Test
     void aServerThatShowsNoReadsIsDoubtedIfThePolicyDependsOnThem() throws Exception {
-        var examination = new ShareExamination(job.request(), new Share(share.address(), share.tree(), "nfs4", share.service()), Instant.now());
+        var examination = new ShareExamination(job.request(),
+                new Share(share.address(), share.tree(), "nfs4", share.service()), Instant.now());
         file.keepOnShare(Outcome.NOT_OFFLOADED, "");
         examination.add(List.of(file));
 

@@ -1,14 +1,5 @@
 package io.spillway.transfer.survey;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import io.spillway.policy.fact.Facts.ElapsedFact;
-import io.spillway.transfer.ShareNames;
-import io.spillway.transfer.folder.FileNames;
-import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.folder.Libc;
-import io.spillway.transfer.survey.FolderReader.Entry;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -22,8 +13,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongFunction;
+
+import io.spillway.policy.fact.Facts.ElapsedFact;
+import io.spillway.transfer.ShareNames;
+import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.Libc;
+import io.spillway.transfer.survey.FolderReader.Entry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class ShareSurveyTest {
     @Test
@@ -31,7 +32,6 @@ class ShareSurveyTest {
         String mounts = "/dev/a / ext4 rw 0 0\n//nas/our\\040files/x /mnt/our\\040nas cifs rw,port=4450,vers=3 0 0\n";
         assertThat(Share.findSmbAddress("/mnt/our nas/2019", mounts)).isEqualTo("smb://nas:4450/our files/x/2019");
     }
-
 
     private static final Instant NOW = Instant.parse("2025-06-01T00:00:00Z");
     private static final int BLOCK = 4096;

@@ -1,5 +1,11 @@
 package io.spillway.cluster.store;
 
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.Ledger;
@@ -9,11 +15,6 @@ import io.spillway.cluster.api.registry.ContainerDocuments;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.command.Cbor;
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-import java.util.stream.Gatherers;
-import java.util.stream.Stream;
 
 /** Proposes the changes of ledgers, and keeps the shares of each in a document of its bucket. */
 record ClusterLedger(LocalNode node, AccessCheck access) implements Ledger {

@@ -1,5 +1,8 @@
 package io.spillway.cluster.store;
 
+import java.time.Duration;
+import java.util.Optional;
+
 import io.spillway.cluster.access.StoredAccess;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
@@ -34,8 +37,6 @@ import io.spillway.cluster.encryption.ObjectEncryption;
 import io.spillway.cluster.tiered.ReadCache;
 import io.spillway.cluster.tiered.TieredReads;
 import io.spillway.policy.lifecycle.Deadlines;
-import java.time.Duration;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,5 +1,10 @@
 package io.spillway.cluster.store;
 
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.encryption.Envelope;
@@ -24,10 +29,6 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.encryption.BodyKey;
 import io.spillway.cluster.encryption.ObjectEncryption;
-import java.io.IOException;
-import java.time.Duration;
-import java.util.Optional;
-import java.util.Set;
 
 /** Writes new versions that keep the ETag, checksums and part layout of an existing one. */
 public final class VersionRewrites {

@@ -1,5 +1,12 @@
 package io.spillway.cluster.store;
 
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
 import io.spillway.cluster.access.StoredAccess;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.encryption.Envelope;
@@ -36,12 +43,6 @@ import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.encryption.ObjectEncryption;
 import io.spillway.cluster.placement.StoragePolicies;
-import java.io.IOException;
-import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.function.BiFunction;
-import java.util.function.Function;
 
 /** Implements PUT and copy. Each stores its body in chunk files or inline, and then commits it. */
 final class VersionWrites {

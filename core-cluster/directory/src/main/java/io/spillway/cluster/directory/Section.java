@@ -1,5 +1,12 @@
 package io.spillway.cluster.directory;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
 import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.change.ChangeLog.Mark;
 import io.spillway.cluster.api.encryption.Envelope;
@@ -18,12 +25,6 @@ import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * A batch of site replication: a container's changes between two change log positions. It carries the current state of

@@ -1,5 +1,8 @@
 package io.spillway.gateway.s3.lock;
 
+import java.io.IOException;
+import java.time.Period;
+
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectLock.Bypass;
 import io.spillway.cluster.api.object.ObjectLock.Change;
@@ -12,8 +15,6 @@ import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
 import io.spillway.gateway.s3.xml.XmlOutput;
-import java.io.IOException;
-import java.time.Period;
 
 /** Gets and puts a bucket's lock configuration, and the retention and the legal hold of an object. */
 public final class ObjectLocks {

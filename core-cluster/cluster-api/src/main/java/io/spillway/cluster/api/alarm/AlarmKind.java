@@ -1,9 +1,9 @@
 package io.spillway.cluster.api.alarm;
 
+import java.util.Arrays;
+
 import static io.spillway.cluster.api.alarm.AlarmNotice.Severity.CRITICAL;
 import static io.spillway.cluster.api.alarm.AlarmNotice.Severity.WARNING;
-
-import java.util.Arrays;
 
 /**
  * The catalogue of alarms. Each kind has a severity, a subject, the dashboard's page on which to act, an effect and a

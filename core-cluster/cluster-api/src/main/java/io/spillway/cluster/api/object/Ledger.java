@@ -1,10 +1,11 @@
 package io.spillway.cluster.api.object;
 
+import java.util.List;
+import java.util.Optional;
+
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
-import java.util.List;
-import java.util.Optional;
 
 /**
  * Changes which versions of a bucket are the only copies of freed files. Only the appliance's own jobs use it, and they

@@ -1,9 +1,5 @@
 package io.spillway.cluster.api.object;
 
-import io.spillway.cluster.api.name.StoragePolicyName;
-import io.spillway.cluster.api.name.VersionId;
-import io.spillway.policy.lifecycle.Deadlines;
-import io.spillway.policy.lifecycle.Deadlines.Deadline;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -11,6 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+
+import io.spillway.cluster.api.name.StoragePolicyName;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.policy.lifecycle.Deadlines;
+import io.spillway.policy.lifecycle.Deadlines.Deadline;
 
 /**
  * One version of an object without its bytes.
@@ -137,7 +138,8 @@ public record ObjectStat(ObjectRef ref, Optional<VersionId> publicId, long size,
     }
 
     public ObjectStat withLock(ObjectLock other) {
-        return new ObjectStat(ref, publicId, size, etag, modified, attributes, tags, checksums, storagePolicy, storageClass,
+        return new ObjectStat(ref, publicId, size, etag, modified, attributes, tags, checksums, storagePolicy,
+                storageClass,
                 partSizes, other, expires);
     }
 }

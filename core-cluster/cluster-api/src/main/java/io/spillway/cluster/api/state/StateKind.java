@@ -1,5 +1,13 @@
 package io.spillway.cluster.api.state;
 
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.name.NamespaceName;
+
 import static io.spillway.cluster.api.state.StateLocation.Owner.ALL;
 import static io.spillway.cluster.api.state.StateLocation.Owner.APPLIANCE;
 import static io.spillway.cluster.api.state.StateLocation.Owner.JOB;
@@ -9,13 +17,6 @@ import static io.spillway.cluster.api.state.StateLocation.Owner.NAMESPACE;
 import static io.spillway.cluster.api.state.StateLocation.Owner.TRANSFER;
 import static io.spillway.cluster.api.state.StateLocation.Writer.ANY_NODE;
 import static io.spillway.cluster.api.state.StateLocation.Writer.LEADER;
-
-import io.spillway.cluster.api.name.NamespaceName;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The catalogue of all persistent state. Namespace backups, restore, sealing, key rotation, write fencing, site

@@ -63,7 +63,8 @@ public final class SiteClaims {
     public static final Check ANY_BACKUP = Check.of("any-backup", "a target has backups of the former primary");
     public static final Check WHOLE_BACKUPS = Check.of("partial-buckets",
             "the data of every later object has reached a target", Kind.ACCEPTABLE);
-    public static final Check FREED_FILES = Check.of("freed-files", "every freed file has its copy and its ledger entry here",
+    public static final Check FREED_FILES = Check.of("freed-files",
+            "every freed file has its copy and its ledger entry here",
             Kind.ACCEPTABLE);
     public static final Check SAME_PERMISSIONS = Check.of("bucket-permissions",
             "every bucket has the permissions that it has in its backup", Kind.ACCEPTABLE);
@@ -72,7 +73,8 @@ public final class SiteClaims {
 
     public static final Claim CAUGHT_UP = Claim.of("caught-up",
             "this site has the current objects of the former primary's backups",
-            "this site may lack objects of the former primary's backups", JobClaims.ENDED, ANY_BACKUP, WHOLE_BACKUPS, FREED_FILES,
+            "this site may lack objects of the former primary's backups", JobClaims.ENDED, ANY_BACKUP, WHOLE_BACKUPS,
+            FREED_FILES,
             SAME_PERMISSIONS, NO_CHANGED_KEYS, JobClaims.COMPLETE);
 
     public static final Check PEER_APPLIED = Check.of("peer-applied", "the secondary has applied the change");

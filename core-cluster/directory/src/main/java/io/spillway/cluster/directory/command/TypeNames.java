@@ -1,5 +1,8 @@
 package io.spillway.cluster.directory.command;
 
+import java.util.List;
+import java.util.Map;
+
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
@@ -19,8 +22,6 @@ import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.StreamCommand;
 import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.UpkeepCommand;
-import java.util.List;
-import java.util.Map;
 
 /** The stored name of each subtype of a sealed type. A name is never changed or reused. */
 final class TypeNames {

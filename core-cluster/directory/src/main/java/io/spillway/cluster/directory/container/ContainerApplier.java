@@ -1,5 +1,9 @@
 package io.spillway.cluster.directory.container;
 
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
@@ -57,9 +61,6 @@ import io.spillway.cluster.directory.container.version.VersionLock;
 import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.container.version.WriteTable;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 
 /** Dispatches each container command, and refuses those that the container's state does not allow. */
 public final class ContainerApplier {

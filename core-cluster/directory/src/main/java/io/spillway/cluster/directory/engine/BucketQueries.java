@@ -1,5 +1,11 @@
 package io.spillway.cluster.directory.engine;
 
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
 import io.spillway.cluster.api.account.ContainerQuota;
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.change.ContainerRef;
@@ -41,11 +47,6 @@ import io.spillway.cluster.directory.container.version.LockedWalk;
 import io.spillway.cluster.directory.engine.adapter.DirectoryMetachunks;
 import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import io.spillway.policy.lifecycle.Deadlines;
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 
 /** The directory queries that read a bucket's file, possibly on another node. */
 public abstract sealed class BucketQueries extends RootQueries permits DirectoryEngine {

@@ -1,5 +1,16 @@
 package io.spillway.cluster.directory.namespace;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
@@ -17,16 +28,6 @@ import io.spillway.cluster.directory.SealedTarget;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -182,7 +183,8 @@ public final class NamespaceRestore implements AutoCloseable {
         Stream.of(StateKind.ACCESS_KEYS, StateKind.IDENTITIES, StateKind.ADMIN_KEYS, StateKind.FUNCTIONS,
                 StateKind.FUNCTION_MODULES, StateKind.POLICIES, StateKind.WEBHOOKS, StateKind.ALERT_CHANNELS,
                 StateKind.PAIRING, StateKind.NAMESPACE_PAIRINGS, StateKind.RECALLS, StateKind.TRANSFERS,
-                StateKind.TRANSFER_FINDINGS, StateKind.TRANSFER_CREDENTIALS, StateKind.SHARE_CREDENTIALS, StateKind.CHECKPOINTS,
+                StateKind.TRANSFER_FINDINGS, StateKind.TRANSFER_CREDENTIALS, StateKind.SHARE_CREDENTIALS,
+                StateKind.CHECKPOINTS,
                 StateKind.REQUESTED_WORK, StateKind.PROTECTION, StateKind.ROLLBACKS)
                 .forEach(kind -> CataloguedRows.delete(file, kind));
     }

@@ -1,5 +1,13 @@
 package io.spillway.tiering.targets.admin;
 
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
@@ -16,13 +24,6 @@ import io.spillway.tiering.TierException;
 import io.spillway.tiering.keys.TargetKeys;
 import io.spillway.tiering.targets.OpenTargets;
 import io.spillway.tiering.targets.TargetRequest;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.Supplier;
 
 /** Rotates and destroys encryption keys, including their wrapped copies in targets. */
 public final class KeyRotation {

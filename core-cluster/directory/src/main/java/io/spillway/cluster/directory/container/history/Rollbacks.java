@@ -1,5 +1,10 @@
 package io.spillway.cluster.directory.container.history;
 
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.history.History;
@@ -27,10 +32,6 @@ import io.spillway.cluster.directory.container.version.VersionRow.RowTable;
 import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.ConstraintViolationException;
 import io.spillway.cluster.directory.sqlite.Database;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
 
 /** Returns keys to what they were, by moving rows between the tables of versions. No bytes move. */
 public final class Rollbacks {
@@ -108,7 +109,8 @@ public final class Rollbacks {
                                 row);
             }
         }
-        state.findRestorable(row -> row.value().lock().isInForce(tx)).forEach(row -> restoreVersion(tx, state.key(), row, keep));
+        state.findRestorable(row -> row.value().lock().isInForce(tx))
+                .forEach(row -> restoreVersion(tx, state.key(), row, keep));
         ReplicationCommands.resolveCurrent(tx, state.key());
         Optional<VersionRow> current = VersionTable.findRow(tx.file(), state.key(), null);
         if (state.object().isEmpty() && current.isPresent()) {

@@ -1,5 +1,9 @@
 package io.spillway.cluster.directory.container.setting;
 
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.registry.ContainerDocuments;
 import io.spillway.cluster.directory.FileCommand;
@@ -9,9 +13,6 @@ import io.spillway.cluster.directory.StreamCommand;
 import io.spillway.cluster.directory.container.ContainerSchema;
 import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
-import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 
 /** The container's settings documents, one of each kind. A file below level 24 has none. */
 public final class SettingTable {

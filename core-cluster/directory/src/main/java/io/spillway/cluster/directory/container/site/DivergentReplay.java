@@ -1,5 +1,8 @@
 package io.spillway.cluster.directory.container.site;
 
+import java.util.Map;
+import java.util.Optional;
+
 import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.Origin;
@@ -27,8 +30,6 @@ import io.spillway.cluster.directory.container.version.ObjectCommands;
 import io.spillway.cluster.directory.container.version.VersionLock;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionTable;
-import java.util.Map;
-import java.util.Optional;
 
 /** Applies a former primary's unreplicated metadata change at the primary, as a new change that is replicated. */
 public final class DivergentReplay {

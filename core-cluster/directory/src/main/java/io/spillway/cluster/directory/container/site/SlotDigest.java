@@ -1,5 +1,12 @@
 package io.spillway.cluster.directory.container.site;
 
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
 import io.spillway.cluster.api.change.ChangeLog.Mark;
 import io.spillway.cluster.api.digest.Digests;
 import io.spillway.cluster.directory.Section.Check;
@@ -12,12 +19,6 @@ import io.spillway.cluster.directory.container.version.LedgerEntries;
 import io.spillway.cluster.directory.container.version.Listings;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.sqlite.Database;
-import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * A digest of consecutive version slots, which is equal at two sites if everything that clients see is equal. It covers

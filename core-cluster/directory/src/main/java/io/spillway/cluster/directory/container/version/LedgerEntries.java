@@ -1,5 +1,8 @@
 package io.spillway.cluster.directory.container.version;
 
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.Ledger;
@@ -10,8 +13,6 @@ import io.spillway.cluster.directory.container.Ids;
 import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.container.history.VersionGaps;
 import io.spillway.cluster.directory.container.setting.SettingTable;
-import java.nio.ByteBuffer;
-import java.util.Optional;
 
 /** Stores the ledger of freed files, whose entries are part of the locks of their versions. */
 public final class LedgerEntries {

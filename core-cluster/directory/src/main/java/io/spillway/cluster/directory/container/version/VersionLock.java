@@ -1,5 +1,11 @@
 package io.spillway.cluster.directory.container.version;
 
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Optional;
+
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.LedgerEntry;
@@ -16,11 +22,6 @@ import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.container.history.VersionGaps;
-import java.nio.ByteBuffer;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.util.List;
-import java.util.Optional;
 
 /**
  * A version's stored Object Lock, and the rules for setting and enforcing it. A retention ends only when log time
@@ -74,8 +75,9 @@ public record VersionLock(ObjectLock terms, long ends) {
             return Optional.of(new Refusal.Locked("it is under a legal hold"));
         }
         if (terms.guardsFreedFile()) {
-            return Optional.of(new Refusal.Locked("it is the only copy of a file that was freed from a share; an operator"
-                    + " can put the file back, or run spillway bucket ledger allow-deletion"));
+            return Optional
+                    .of(new Refusal.Locked("it is the only copy of a file that was freed from a share; an operator"
+                            + " can put the file back, or run spillway bucket ledger allow-deletion"));
         }
         return activeRetention(tx, bypass).map(retention -> retentionRefusal(tx, retention));
     }
@@ -131,7 +133,8 @@ public record VersionLock(ObjectLock terms, long ends) {
         Optional<Retention> retention = asked.retention().or(() -> settings.retention().map(byDefault -> new Retention(
                 byDefault.mode(),
                 Instant.ofEpochMilli(tx.clock()).atOffset(ZoneOffset.UTC).plus(byDefault.period()).toInstant())));
-        return new VersionLock(new ObjectLock(retention, asked.hold(), asked.freed()), retentionEndInSafeTime(tx, retention));
+        return new VersionLock(new ObjectLock(retention, asked.hold(), asked.freed()),
+                retentionEndInSafeTime(tx, retention));
     }
 
     /** Returns a replicated version's lock. This site measures the elapsed time itself. */
@@ -179,7 +182,8 @@ public record VersionLock(ObjectLock terms, long ends) {
                     return new Outcome.Refused(new Refusal.Locked(
                             "it is under a legal hold, which only a key that may bypass governance takes away"));
                 }
-                after = new VersionLock(new ObjectLock(before.terms.retention(), Optional.of(hold), before.terms.freed()), before.ends);
+                after = new VersionLock(
+                        new ObjectLock(before.terms.retention(), Optional.of(hold), before.terms.freed()), before.ends);
             }
             case ObjectLock.Change.Retain(Optional<Retention> retention) -> {
                 ObjectLock terms = new ObjectLock(retention, before.terms.hold(), before.terms.freed());

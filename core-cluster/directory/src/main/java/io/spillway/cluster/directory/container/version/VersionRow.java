@@ -1,15 +1,5 @@
 package io.spillway.cluster.directory.container.version;
 
-import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.cluster.api.name.StoragePolicyName;
-import io.spillway.cluster.api.name.VersionId;
-import io.spillway.cluster.api.object.ObjectLock;
-import io.spillway.cluster.api.object.ObjectReader.DeleteMarker;
-import io.spillway.cluster.api.object.Tags;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.sqlite.Row;
-import io.spillway.cluster.directory.sqlite.RowWrite;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
@@ -22,6 +12,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.StoragePolicyName;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cluster.api.object.ObjectReader.DeleteMarker;
+import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.sqlite.Row;
+import io.spillway.cluster.directory.sqlite.RowWrite;
 import org.jspecify.annotations.Nullable;
 
 /**
