@@ -81,9 +81,9 @@ public final class Samba implements AutoCloseable {
         Operator.sh(home,
                 """
                         chmod 755 .; mkdir state files
-                        printf '%%s:x:%%s::/:/bin/false\\n' root 0:0 nobody 65534:65534 spillway 61000:61000 alice 61001:61001 \\
+                        printf '%%s:x:%%s::/:/bin/false\\n' root 0:0 nobody 65534:65534 spillway 61000:61001 alice 61001:61001 \\
                             bob 61002:61001 > passwd
-                        printf '%%s:x:%%s:\\n' root 0 nogroup 65534 service 61000 staff 61001 > group
+                        printf '%%s:x:%%s:\\n' root 0 nogroup 65534 staff 61001 > group
                         for user in spillway alice bob; do printf 'username = %%s\\npassword = %%s\\n' $user '%s' > $user; done
                         """
                         .formatted(PASSWORD));

@@ -1,18 +1,16 @@
 package io.spillway.system.transfer;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import static io.spillway.system.transfer.Operator.objects;
+import static io.spillway.system.transfer.Operator.oldFile;
+import static io.spillway.system.transfer.Operator.sh;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.EmbeddedAppliance;
@@ -20,6 +18,20 @@ import io.spillway.system.appliance.Poll;
 import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.transfer.Samba.Kind;
+import io.spillway.transfer.smb.SmbShares;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -28,11 +40,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
-
-import static io.spillway.system.transfer.Operator.objects;
-import static io.spillway.system.transfer.Operator.oldFile;
-import static io.spillway.system.transfer.Operator.sh;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Shares on a real Samba server. The judges are the server's own disk and smbclient. */
 class SmbShareIT {
@@ -344,6 +351,31 @@ class SmbShareIT {
         assertThat(operator.findings(operator.await(id, job -> job.get("state").asText().equals("done")))).isEmpty();
         assertThat(s3.getObjectAsBytes(request -> request.bucket(name).key("large")).asByteArray())
                 .isEqualTo(Operator.bytes("large", 4 << 20));
+    }
+
+    @Test
+    void storedCredentialsServeOneNamespaceArePausedOnceRefusedAndExpireUnused() throws Exception {
+        useShare(Kind.UNIX, "stored");
+        var now = new AtomicReference<>(Instant.now());
+        var shares = new SmbShares(new StateStore.InMemoryStateStore(), () -> FormatLevel.V27, now::get);
+        NamespaceName own = NamespaceName.DEFAULT;
+        String below = samba.address(name);
+        shares.admit(own, samba.address(""), Map.of("username", "bob", "password", Samba.PASSWORD));
+        assertThatThrownBy(() -> shares.open(new NamespaceName("lab"), below)).hasMessageContaining("no credentials");
+
+        samba.setPassword("bob", "another");
+        try {
+            assertThatThrownBy(() -> shares.open(own, below)).hasMessageContaining("refuses the login");
+        } finally {
+            samba.setPassword("bob", Samba.PASSWORD);
+        }
+        assertThatThrownBy(() -> shares.open(own, below)).hasMessageContaining("refuses the login");
+
+        now.updateAndGet(time -> time.plus(Duration.ofHours(2)));
+        shares.deleteUnused(() -> Stream.of(new SmbShares.Use(own, below)));
+        shares.open(own, below).close();
+        shares.deleteUnused(Stream::empty);
+        assertThatThrownBy(() -> shares.open(own, below)).hasMessageContaining("no credentials");
     }
 
     @Test

@@ -60,7 +60,7 @@ record SecurityDescriptor(int control, String owner, String group, Optional<List
     }
 
     private static String readSid(ByteBuffer bytes, int at) {
-        return at == 0 ? "" : HEX.formatHex(bytes.array(), at, at + 8 + 4 * Byte.toUnsignedInt(bytes.get(at + 1)));
+        return at == 0 ? "" : HEX.formatHex(SmbHandle.readBytes(bytes, at, 8 + 4 * Byte.toUnsignedInt(bytes.get(at + 1))));
     }
 
     /** Samba repeats entries of a POSIX ACL, and a repetition has no effect. */
@@ -70,7 +70,7 @@ record SecurityDescriptor(int control, String owner, String group, Optional<List
         for (int left = bytes.getChar(acl + 4); left > 0; left--) {
             int end = at + bytes.getChar(at + 2);
             entries.add(new Entry(bytes.get(at), bytes.get(at + 1), bytes.getInt(at + 4),
-                    HEX.formatHex(bytes.array(), at + ENTRY_HEADER_BYTES, end)));
+                    HEX.formatHex(SmbHandle.readBytes(bytes, at + ENTRY_HEADER_BYTES, end - at - ENTRY_HEADER_BYTES))));
             at = end;
         }
         return entries.stream().distinct().toList();

@@ -1,22 +1,6 @@
 package io.spillway.transfer.smb;
 
-import java.io.ByteArrayOutputStream;
-import java.io.Closeable;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.file.FileSystemException;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.EnumSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.BiFunction;
-import java.util.function.Function;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 
 import com.hierynomus.msdtyp.AccessMask;
 import com.hierynomus.msdtyp.SecurityInformation;
@@ -48,8 +32,22 @@ import com.hierynomus.smbj.common.SmbPath;
 import com.hierynomus.smbj.io.ArrayByteChunkProvider;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
-
-import static java.nio.charset.StandardCharsets.UTF_16LE;
+import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.FileSystemException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /** An open file, folder or stream on a server. The layouts of its requests are those of MS-FSCC, section 2.4. */
 final class SmbHandle implements Closeable {
@@ -133,6 +131,17 @@ final class SmbHandle implements Closeable {
         return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
+    static byte[] readBytes(ByteBuffer buffer, int at, int length) {
+        ByteBuffer part = buffer.slice(at, length);
+        byte[] bytes = new byte[length];
+        part.get(bytes);
+        return bytes;
+    }
+
+    private static String readText(ByteBuffer buffer, int at, int length) {
+        return new String(readBytes(buffer, at, length), UTF_16LE);
+    }
+
     String path() {
         return path;
     }
@@ -143,7 +152,7 @@ final class SmbHandle implements Closeable {
                         /* modified= */ all.getLong(16), /* changed= */ all.getLong(24), /* flags= */ all.getInt(32),
                         /* allocatedBytes= */ all.getLong(40), /* size= */ all.getLong(48),
                         /* links= */ all.getInt(56), /* fileId= */ all.getLong(64), all.getInt(72) != 0,
-                        new String(all.array(), 100, all.getInt(96), UTF_16LE)));
+                        readText(all, 100, all.getInt(96))));
     }
 
     SecurityDescriptor readSecurity() throws IOException {
@@ -157,7 +166,7 @@ final class SmbHandle implements Closeable {
     List<String> listStreams() throws IOException {
         try {
             return parseChain(query(FileInformationClass.FileStreamInformation),
-                    (list, at) -> new String(list.array(), at + 24, list.getInt(at + 4), UTF_16LE)).stream()
+                    (list, at) -> readText(list, at + 24, list.getInt(at + 4))).stream()
                     .filter(name -> !name.startsWith("::")).toList();
         } catch (SmbConnection.UnsupportedException _) {
             return List.of();
@@ -167,10 +176,9 @@ final class SmbHandle implements Closeable {
     /** Returns the extended attributes by their names, which are escaped like file names. */
     List<Map.Entry<String, byte[]>> readExtendedAttributes() throws IOException {
         return parseChain(query(FileInformationClass.FileFullEaInformation), (list, at) -> {
-            int nameEnd = at + 8 + Byte.toUnsignedInt(list.get(at + 5));
-            byte[] value = new byte[list.getChar(at + 6)];
-            list.get(nameEnd + 1, value);
-            return Map.entry(FileNames.escape(Arrays.copyOfRange(list.array(), at + 8, nameEnd)), value);
+            int nameLength = Byte.toUnsignedInt(list.get(at + 5));
+            return Map.entry(FileNames.escape(readBytes(list, at + 8, nameLength)),
+                    readBytes(list, at + 9 + nameLength, list.getChar(at + 6)));
         });
     }
 
@@ -182,7 +190,7 @@ final class SmbHandle implements Closeable {
                         SMB2Packet.SINGLE_CREDIT_PAYLOAD_SIZE));
         byte[] names = page.map(response -> ((SMB2QueryDirectoryResponse) response).getOutputBuffer())
                 .orElse(new byte[0]);
-        return parseChain(wrap(names), (list, at) -> new String(list.array(), at + 12, list.getInt(at + 8), UTF_16LE));
+        return parseChain(wrap(names), (list, at) -> readText(list, at + 12, list.getInt(at + 8)));
     }
 
     /** Reads up to this many bytes. It returns none only at the end of the file. */
@@ -296,7 +304,7 @@ final class SmbHandle implements Closeable {
 
     private void set(FileInformationClass what, ByteBuffer value) throws IOException {
         connection.call(path, (dialect, session, tree) -> new SMB2SetInfoRequest(dialect, session, tree,
-                SMB2InfoType.SMB2_0_INFO_FILE, id, what, null, value.array()));
+                SMB2InfoType.SMB2_0_INFO_FILE, id, what, null, readBytes(value, 0, value.capacity())));
     }
 
     /** Parses a list in which each entry begins with the distance to the next. */
