@@ -55,7 +55,6 @@
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>json-utils</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.spillway</groupId><artifactId>transfer</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>transfer</artifactId><scope>test</scope></dependency>
