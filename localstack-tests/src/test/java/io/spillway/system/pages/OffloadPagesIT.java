@@ -115,6 +115,7 @@ class OffloadPagesIT {
             click("Remove from the share");
             shows("#deleted", "2 files");
             console.go("/offload?step=put-back");
+            fill("path", ".");
             click("Put back");
             click("Start");
             shows("main .badge", "Done");

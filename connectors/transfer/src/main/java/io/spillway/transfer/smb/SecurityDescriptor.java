@@ -60,7 +60,9 @@ record SecurityDescriptor(int control, String owner, String group, Optional<List
     }
 
     private static String readSid(ByteBuffer bytes, int at) {
-        return at == 0 ? "" : HEX.formatHex(SmbHandle.readBytes(bytes, at, 8 + 4 * Byte.toUnsignedInt(bytes.get(at + 1))));
+        return at == 0
+                ? ""
+                : HEX.formatHex(SmbHandle.readBytes(bytes, at, 8 + 4 * Byte.toUnsignedInt(bytes.get(at + 1))));
     }
 
     /** Samba repeats entries of a POSIX ACL, and a repetition has no effect. */

@@ -1,24 +1,5 @@
 package io.spillway.transfer.free;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import io.spillway.cluster.api.alarm.AlarmBook;
-import io.spillway.cluster.api.job.JobRunner;
-import io.spillway.cluster.api.job.JobState;
-import io.spillway.cluster.api.name.AccountName;
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.registry.StateStore;
-import io.spillway.cluster.api.transition.CopyProof;
-import io.spillway.cluster.api.verdict.ShareClaims;
-import io.spillway.transfer.Excludes;
-import io.spillway.transfer.ShareNames;
-import io.spillway.transfer.Tally;
-import io.spillway.transfer.TransferRequest;
-import io.spillway.transfer.folder.AllowedFolders;
-import io.spillway.transfer.folder.FileAcls;
-import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.folder.Xattrs;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.foreign.Arena;
@@ -39,12 +20,32 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+
+import io.spillway.cluster.api.alarm.AlarmBook;
+import io.spillway.cluster.api.job.JobRunner;
+import io.spillway.cluster.api.job.JobState;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.registry.StateStore;
+import io.spillway.cluster.api.transition.CopyProof;
+import io.spillway.cluster.api.verdict.ShareClaims;
+import io.spillway.transfer.Excludes;
+import io.spillway.transfer.ShareNames;
+import io.spillway.transfer.Tally;
+import io.spillway.transfer.TransferRequest;
+import io.spillway.transfer.folder.AllowedFolders;
+import io.spillway.transfer.folder.FileAcls;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.Xattrs;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Users change the share between the check of a file and its move or deletion. */
 class QuarantineTest {
