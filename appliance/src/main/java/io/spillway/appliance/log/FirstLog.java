@@ -31,6 +31,9 @@ public final class FirstLog extends ContextAwareBase implements Configurator {
         logs.getLogger("org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogWorker").setLevel(Level.ERROR);
         // All groups have one Raft ID, so each after the first fails to register with JMX, which nothing reads.
         logs.getLogger("org.apache.ratis.util.JmxRegister").setLevel(Level.OFF);
+        // They log a stack trace for each lost SMB connection, which its job reports in one line.
+        List.of("com.hierynomus.smbj.session.Session", "com.hierynomus.smbj.connection.Connection")
+                .forEach(name -> logs.getLogger(name).setLevel(Level.OFF));
         // They log each exception that they throw.
         List.of("com.azure", "com.microsoft.aad").forEach(sdk -> logs.getLogger(sdk).setLevel(Level.OFF));
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;

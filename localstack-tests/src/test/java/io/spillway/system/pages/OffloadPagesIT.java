@@ -24,6 +24,7 @@ import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.transfer.Samba;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,6 +87,7 @@ class OffloadPagesIT {
     }
 
     @Test
+    @Tag("faults")
     void anSmbShareNeedsItsPasswordOnlyOnce() throws Exception {
         console = Console.open();
         page = console.page();

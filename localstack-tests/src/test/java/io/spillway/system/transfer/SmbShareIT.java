@@ -90,12 +90,12 @@ class SmbShareIT {
     }
 
     /** Fills the share as its users would. Only the file {@code warm} is not cold. */
-    private void createMessyShare(Kind kind, String purpose) throws Exception {
+    private void createMessyShare(Kind kind, String purpose, int largeBytes) throws Exception {
         useShare(kind, purpose);
         for (String file : List.of("home/diary", "team/contract", "team/photo", "team/first", "#recycle/old")) {
             oldFile(folder, file, 3000);
         }
-        oldFile(folder, LARGE, (12 << 20) + 1);
+        oldFile(folder, LARGE, largeBytes);
         sh(folder, """
                 echo new > warm; ln team/first team/second; ln -s warm near; ln -s "$PWD/team/photo" absolute
                 ln -s team shortcut; chown -hR 61001:61001 .; chmod 700 home; chmod 775 . team; chmod 640 team/contract
@@ -137,7 +137,7 @@ class SmbShareIT {
     @ParameterizedTest
     @EnumSource(names = {"UNIX", "WINDOWS"})
     void aShareIsSurveyedAndOffloadedWithoutATrace(Kind kind, @TempDir Path copy) throws Exception {
-        createMessyShare(kind, "messy");
+        createMessyShare(kind, "messy", (12 << 20) + 1);
         String before = listFilesOnServer();
 
         CommandProcess survey = CommandProcess.within("policy", "survey", samba.address(name), "--credentials",
@@ -212,7 +212,7 @@ class SmbShareIT {
     @ParameterizedTest
     @EnumSource(names = {"UNIX", "WINDOWS"})
     void freedFilesComeBackAsTheyWere(Kind kind) throws Exception {
-        createMessyShare(kind, "freed");
+        createMessyShare(kind, "freed", (1 << 20) + 1);
         String[] cold = {LARGE, "home/diary", "team/contract", "team/photo"};
         String before = describe(cold);
         assertThat(before).contains("attributes: R", "attributes: HS", "2011", "Owner SID");
@@ -243,7 +243,7 @@ class SmbShareIT {
     @ParameterizedTest
     @EnumSource(names = {"UNIX", "WINDOWS"})
     void theQuarantineIsPrivateAndFilesLeaveItUnchanged(Kind kind) throws Exception {
-        createMessyShare(kind, "private");
+        createMessyShare(kind, "private", 100);
         String[] small = {"home/diary", "team/contract", "team/photo"};
         String before = describe(small);
         offload();
