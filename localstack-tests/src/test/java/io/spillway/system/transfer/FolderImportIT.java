@@ -244,6 +244,9 @@ class FolderImportIT {
         Poll.awaitThat("the history", Duration.ofMinutes(1),
                 () -> operator.exits(4, "bucket", "protection", "earlier").toString().contains("\"since\":\""));
         operator.ask("import", share, "earlier/share", "--all-folders", "--wait");
+        // An account with encrypted objects needs a confirmed key before the other tests can release local copies.
+        operator.ask("key", "recovery", "check", "--recovery-key", Files.writeString(home.resolve("recovery-key"),
+                operator.ask("key", "recovery", "rotate", "--yes").get("recoveryKey").asText()));
         Instant moment = Instant.now();
         assertThat(operator.refusal("export", "earlier", out, "--as-of", "yesterday")).contains("begins at 2");
         assertThat(operator.refusal("export", "earlier", out, "--as-of", "+1h")).contains("in the future");
@@ -305,8 +308,9 @@ class FolderImportIT {
 
         assertThat(operator.refusal("bucket", "put-back", "back/share", share, "tea")).contains("neither a file nor");
         assertThat(operator.refusal("bucket", "put-back", "back/share", share, "../x")).contains("must be relative");
-        operator.ask("bucket", "put-back", "back/share", share, "./team/plain/", "--wait");
-        operator.ask("bucket", "put-back", "back/share", share, "tool", "--wait");
+        assertThat(operator.refusal("bucket", "put-back", "back/share", share, "tool")).contains("--all");
+        operator.ask("bucket", "put-back", "back/share", share, "./team/plain/", "--all", "--wait");
+        operator.ask("bucket", "put-back", "back/share", share, "tool", "--all", "--wait");
         assertThat(sh(share, "find team* tool -type f; stat -c %a team").lines()).containsExactly("team/plain/note",
                 "tool", "770");
         assertThat(((FileTime) Files.getAttribute(share.resolve("tool"), "lastAccessTime")).toInstant()).isAfter(begun);
@@ -315,7 +319,7 @@ class FolderImportIT {
             sh(tree, "echo older > unrelated; touch -d 2001-01-01 unrelated; chmod 711 z");
         }
         sh(share, "rm -r team");
-        JsonNode all = operator.ask("bucket", "put-back", "back/share", share, "--wait");
+        JsonNode all = operator.ask("bucket", "put-back", "back/share", share, "--all", "--wait");
         assertThat(operator.findings(all)).containsExactly("kept unrelated");
         AttributeTree.assertSame(out, share);
     }
