@@ -111,7 +111,7 @@ final class ShareActions {
         assertThat(job.get("state").asText()).as("only a file that stays in the quarantine fails the job")
                 .isEqualTo(share.countIn(quarantine) == 0 ? "done" : "failed");
         assertThat(Unavailable.await("the ledger",
-                () -> on.primary.attempt(Site.DEFAULT, "bucket ledger list", location() + "/quiet"),
+                () -> on.primary.attempt(Site.DEFAULT, "bucket ledger list", location() + "quiet"),
                 command -> command.code() == 0).out().lines()).hasSize(ModelShare.FILES_PER_FOLDER);
         share.writeThroughOpenFiles();
         Path export = share.root.resolveSibling("export");
