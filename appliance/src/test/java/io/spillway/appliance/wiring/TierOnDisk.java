@@ -181,7 +181,8 @@ public final class TierOnDisk implements AutoCloseable {
                 new PartialContext(AdminServer.newContextBuilder(configuration.admin()),
                         List.of(BackReferences.class, KeyFactory.class, IdentityFactory.class, TargetFactory.class,
                                 TieringFactory.class,
-                                PolicyFactory.class, NotificationFactory.class, TransferFactory.class)));
+                                PolicyFactory.class, NotificationFactory.class, TransferFactory.class,
+                                SelfServiceFactory.class)));
         var membership = parts.add("membership",
                 new ClusterMembership(folder.resolve("data"), identity, Optional.empty(), false, MasterKeySource.LOCAL,
                         random,
