@@ -152,7 +152,8 @@ class OffloadPagesIT {
         fill("folder", share.toString());
         click("Survey the share");
         shows("section:has(.badge)", "Frees 4 MiB in 2 files");
-        assertThat(page.locator("main").textContent()).contains(ODD_FOLDER, "Snapshot folders and recycle bins were left out: 1",
+        assertThat(page.locator("main").textContent()).contains(ODD_FOLDER,
+                "Snapshot folders and recycle bins were left out: 1",
                 "1 path could not be read (closed/: ");
         visited.put("offload-result", URI.create(page.url()).getPath());
         Files.delete(closed);
