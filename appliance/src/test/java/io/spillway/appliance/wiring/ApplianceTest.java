@@ -34,8 +34,8 @@ class ApplianceTest {
     @Test
     void portsCloseFirstAndTheDataDirectoryIsUnlockedLast() throws Exception {
         try (Appliance appliance = start(0)) {
-            assertThat(appliance.stopOrder()).containsExactly("run file", "access alarms", "ledger upgrade",
-                    "quarantine alarms",
+            assertThat(appliance.stopOrder()).containsExactly("run file", "access alarms", "share credentials",
+                    "ledger upgrade", "quarantine alarms",
                     "offload schedules", "recovery points", "recovery test schedule", "recovery tests", "catch-ups",
                     "surveys",
                     "restore", "job alarms",
