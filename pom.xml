@@ -23,6 +23,7 @@
     <module>tiering-engine/engine</module>
     <module>replication</module>
     <module>tiering-engine/service</module>
+    <module>tiering-engine/shares</module>
     <module>appliance/cli</module>
     <module>appliance/statistics</module>
     <module>dashboard</module>
@@ -152,6 +153,7 @@
       <dependency><groupId>io.spillway</groupId><artifactId>s3-gateway</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>swift-gateway</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>transfer</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.spillway</groupId><artifactId>shares</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>mount</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>tiering-engine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>tiering-engine</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

@@ -42,6 +42,7 @@
     <dependency><groupId>io.spillway</groupId><artifactId>s3-gateway</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>swift-gateway</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>transfer</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>shares</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>mount</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>policies</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>tiering-engine</artifactId></dependency>

@@ -58,6 +58,7 @@
     <dependency><groupId>io.spillway</groupId><artifactId>cluster</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>transfer</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>shares</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>tiering-service</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-api</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-api</artifactId><type>test-jar</type><scope>test</scope></dependency>

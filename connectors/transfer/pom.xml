@@ -14,7 +14,6 @@
     <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>line</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>policies</artifactId></dependency>
-    <dependency><groupId>com.hierynomus</groupId><artifactId>smbj</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId>

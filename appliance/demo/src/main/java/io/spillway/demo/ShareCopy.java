@@ -14,10 +14,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import io.spillway.cluster.api.digest.Digests;
+import io.spillway.demo.DemoException;
 import io.spillway.demo.SourceFiles.SourceFile;
+import io.spillway.share.survey.ShareSurvey;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.Posix;
-import io.spillway.transfer.survey.ShareSurvey;
 
 /**
  * A copy of some of the user's files, which a tour may free. It shares no link with the originals.

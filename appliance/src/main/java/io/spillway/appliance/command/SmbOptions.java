@@ -6,9 +6,9 @@ import java.util.Optional;
 
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.cluster.api.text.TextFile;
+import io.spillway.share.smb.SmbAddress;
+import io.spillway.share.smb.SmbCredentials;
 import io.spillway.transfer.TransferException;
-import io.spillway.transfer.smb.SmbAddress;
-import io.spillway.transfer.smb.SmbCredentials;
 import picocli.CommandLine.Option;
 
 /** The option of the commands that take an {@code smb://} address. */

@@ -38,9 +38,9 @@ import io.spillway.cli.job.TransferWatch;
 import io.spillway.cli.tiering.PolicyCommand;
 import io.spillway.cluster.api.verdict.Claim;
 import io.spillway.keys.MasterKey;
+import io.spillway.share.smb.SmbAddress;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.folder.FileNames;
-import io.spillway.transfer.smb.SmbAddress;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 

@@ -41,17 +41,17 @@ import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.verdict.Assessment;
 import io.spillway.cluster.api.verdict.JobClaims;
 import io.spillway.policy.DurationText;
+import io.spillway.share.free.FreeJob;
+import io.spillway.share.free.FreeJobs;
+import io.spillway.share.free.FreeProgress;
+import io.spillway.share.free.FreeProgress.Total;
+import io.spillway.share.free.FreeRequest;
+import io.spillway.share.free.FreeTally;
+import io.spillway.share.free.Outcome;
+import io.spillway.share.free.SafeLists;
 import io.spillway.tiering.recall.Recalls;
 import io.spillway.transfer.Tally.Amount;
 import io.spillway.transfer.TransferException.Refused;
-import io.spillway.transfer.free.FreeJob;
-import io.spillway.transfer.free.FreeJobs;
-import io.spillway.transfer.free.FreeProgress;
-import io.spillway.transfer.free.FreeProgress.Total;
-import io.spillway.transfer.free.FreeRequest;
-import io.spillway.transfer.free.FreeTally;
-import io.spillway.transfer.free.Outcome;
-import io.spillway.transfer.free.SafeLists;
 import org.jspecify.annotations.Nullable;
 
 /** Removes offloaded files from their share. */

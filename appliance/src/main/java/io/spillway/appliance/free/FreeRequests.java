@@ -16,13 +16,13 @@ import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.policy.DurationText;
+import io.spillway.share.free.FreeJob;
+import io.spillway.share.free.FreeJobs;
+import io.spillway.share.free.FreeRequest;
+import io.spillway.share.smb.SmbShares;
 import io.spillway.tiering.keys.Rehearsals;
 import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.TransferException.Refused;
-import io.spillway.transfer.free.FreeJob;
-import io.spillway.transfer.free.FreeJobs;
-import io.spillway.transfer.free.FreeRequest;
-import io.spillway.transfer.smb.SmbShares;
 import org.jspecify.annotations.Nullable;
 
 /** Checks a request to free a share, and creates its job. */

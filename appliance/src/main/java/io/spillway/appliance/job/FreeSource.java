@@ -10,10 +10,10 @@ import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
-import io.spillway.transfer.free.FreeJob;
-import io.spillway.transfer.free.FreeProgress;
-import io.spillway.transfer.free.FreeProgress.Total;
-import io.spillway.transfer.free.Outcome;
+import io.spillway.share.free.FreeJob;
+import io.spillway.share.free.FreeProgress;
+import io.spillway.share.free.FreeProgress.Total;
+import io.spillway.share.free.Outcome;
 import jakarta.inject.Singleton;
 
 /** The jobs that remove offloaded files from shares. */

@@ -5,10 +5,10 @@ import java.util.Map;
 
 import io.micrometer.core.instrument.Tags;
 import io.spillway.appliance.selfservice.DailyUse;
+import io.spillway.share.free.FreeJobs;
+import io.spillway.share.free.FreeProgress.Total;
+import io.spillway.share.free.FreedSpace;
 import io.spillway.transfer.Tally.Amount;
-import io.spillway.transfer.free.FreeJobs;
-import io.spillway.transfer.free.FreeProgress.Total;
-import io.spillway.transfer.free.FreedSpace;
 
 /** The space that was freed on shares, and the space that waits in their quarantines. */
 final class FreeMetrics {

@@ -11,8 +11,8 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.policy.bill.MovePrice;
 import io.spillway.policy.price.Money;
+import io.spillway.share.free.FreedSpace;
 import io.spillway.transfer.TransferException.Refused;
-import io.spillway.transfer.free.FreedSpace;
 
 /**
  * Prices the space that was freed on shares.

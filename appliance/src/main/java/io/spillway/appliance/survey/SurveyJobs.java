@@ -22,11 +22,11 @@ import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.policy.price.PriceBooks;
+import io.spillway.share.smb.SmbShares;
 import io.spillway.tiering.TierException;
 import io.spillway.transfer.TransferException.Refused;
 import io.spillway.transfer.TransferRequest.Folder;
 import io.spillway.transfer.folder.AllowedFolders;
-import io.spillway.transfer.smb.SmbShares;
 
 /** Runs surveys of the folders that imports may read. A survey that is interrupted starts again from the beginning. */
 public final class SurveyJobs extends JobRunner<SurveyJob> {

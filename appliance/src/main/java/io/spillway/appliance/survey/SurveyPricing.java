@@ -27,11 +27,11 @@ import io.spillway.policy.price.PriceBooks;
 import io.spillway.policy.price.Tariff;
 import io.spillway.policy.price.TariffId;
 import io.spillway.policy.scope.Scope;
+import io.spillway.share.survey.FileSum;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.cost.price.BillRequest;
 import io.spillway.transfer.TransferException.Refused;
 import io.spillway.transfer.job.TransferJob;
-import io.spillway.transfer.survey.FileSum;
 
 /** Prices the due files of a survey by simulating a year in which they are tiered at once, and then left alone. */
 final class SurveyPricing {

@@ -23,15 +23,15 @@ import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.ElapsedFact;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.policy.yaml.Problem;
+import io.spillway.share.offload.DueFiles;
+import io.spillway.share.smb.SmbTree;
+import io.spillway.share.survey.FileSum;
+import io.spillway.share.survey.ShareSurvey;
+import io.spillway.share.survey.SurveyedTree;
 import io.spillway.tiering.TierException;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferException.Refused;
 import io.spillway.transfer.folder.Posix;
-import io.spillway.transfer.offload.DueFiles;
-import io.spillway.transfer.smb.SmbTree;
-import io.spillway.transfer.survey.FileSum;
-import io.spillway.transfer.survey.Share;
-import io.spillway.transfer.survey.ShareSurvey;
 
 /** Validates a survey's request, walks the share and prices what is due. */
 public final class Surveyor {
@@ -85,7 +85,7 @@ public final class Surveyor {
     public SurveyAnswer survey(Path folder, Set<Path> ownFolders, LongConsumer progress)
             throws TransferException, InterruptedException {
         try {
-            return survey(Share.of(folder, excludes, ownFolders), progress);
+            return survey(SurveyedTree.of(folder, excludes, ownFolders), progress);
         } catch (IOException e) {
             throw new Refused("cannot read the folder " + folder + " (" + Posix.reason(e)
                     + "); check that the share is mounted, and that this user may read it");
@@ -95,13 +95,13 @@ public final class Surveyor {
     /** Surveys a folder on an SMB server, and closes the connection. */
     public SurveyAnswer survey(SmbTree server, LongConsumer progress) throws TransferException, InterruptedException {
         try (server) {
-            return survey(Share.of(server, excludes), progress);
+            return survey(SurveyedTree.of(server, excludes), progress);
         } catch (IOException e) {
             throw new Refused(SmbTree.describeFailure(server.address(), e));
         }
     }
 
-    private SurveyAnswer survey(Share share, LongConsumer progress)
+    private SurveyAnswer survey(SurveyedTree share, LongConsumer progress)
             throws IOException, TransferException, InterruptedException {
         var survey = new ShareSurvey(share, policy.map(given -> new DueFiles(List.of(new PolicyVersion(given, 1)),
                 given.applies().account(), bucket, "", asOf)), elapsedFact, asOf);

@@ -32,6 +32,9 @@ import io.spillway.keys.MasterKey;
 import io.spillway.line.pace.Throttle;
 import io.spillway.line.pace.Ticker;
 import io.spillway.policy.DurationText;
+import io.spillway.share.RecordedShares;
+import io.spillway.share.free.FreeJobs;
+import io.spillway.share.smb.SmbShares;
 import io.spillway.transfer.Excludes;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferException.Refused;
@@ -39,13 +42,11 @@ import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.TransferRequest.Option;
 import io.spillway.transfer.TransferRequest.Route;
 import io.spillway.transfer.folder.FileNames;
-import io.spillway.transfer.free.FreeJobs;
 import io.spillway.transfer.job.OffloadedShares;
 import io.spillway.transfer.job.TransferJob;
 import io.spillway.transfer.job.TransferJobs;
 import io.spillway.transfer.job.Transfers;
 import io.spillway.transfer.s3.S3Source;
-import io.spillway.transfer.smb.SmbShares;
 import org.jspecify.annotations.Nullable;
 
 /** Checks what the API is asked to import or export, and creates the job. */
@@ -239,7 +240,7 @@ public final class TransferRequests {
             throw new Refused("--every takes an interval from 1m to 1y, such as 12h or 7d");
         }
         Route route = new Route.FromFolder(SmbShares.isNamed(source, wanted.credentials())
-                ? transfers.smb().admit(namespace, source, wanted.credentials())
+                ? freeJobs.access().smb().admit(namespace, source, wanted.credentials())
                 : transfers.sources().admit(source, verifyFolderGrant(wanted.grant(), source)));
         try {
             return jobs.shares().plan(new TransferRequest(route, resolveAccount(bucket, wanted.account()), bucket,
@@ -272,8 +273,9 @@ public final class TransferRequests {
         String folder = requireField("folder", wanted.folder());
         var route = new Route.ToFolder(
                 SmbShares.isNamed(folder, wanted.credentials())
-                        ? transfers.smb().admit(namespace, folder, wanted.credentials())
-                        : transfers.putBackDestinations().admit(folder, verifyFolderGrant(wanted.grant(), folder)));
+                        ? freeJobs.access().smb().admit(namespace, folder, wanted.credentials())
+                        : freeJobs.access().putBackDestinations().admit(folder,
+                                verifyFolderGrant(wanted.grant(), folder)));
         String path = normalizePath(Objects.requireNonNullElse(wanted.path(), ""));
         boolean hasLedger = directory.levels().current().isAtLeast(FormatLevel.V27);
         Set<Option> options = EnumSet.of(Option.ELSEWHERE, Option.ALL_FILES);

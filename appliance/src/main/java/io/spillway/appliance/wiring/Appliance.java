@@ -34,7 +34,6 @@ import io.spillway.appliance.recovery.RecoveryPointLog;
 import io.spillway.appliance.recovery.RecoveryReport;
 import io.spillway.appliance.recovery.RecoveryTestJobs;
 import io.spillway.appliance.survey.SurveyJobs;
-import io.spillway.appliance.transfer.LedgerUpgrade;
 import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.SealedAccessKeys;
@@ -57,6 +56,11 @@ import io.spillway.keys.MasterKeyRotation;
 import io.spillway.membership.ClusterMembership;
 import io.spillway.notifications.Webhooks;
 import io.spillway.notifications.alert.Alerts;
+import io.spillway.share.LedgerUpgrade;
+import io.spillway.share.free.FreeJob;
+import io.spillway.share.free.FreeJobs;
+import io.spillway.share.free.QuarantineWatch;
+import io.spillway.share.smb.SmbShares;
 import io.spillway.statistics.Statistics;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.protect.RollbackJobs;
@@ -70,12 +74,8 @@ import io.spillway.tiering.policy.PolicyScheduler;
 import io.spillway.tiering.status.ServiceAlarms;
 import io.spillway.tiering.targets.MountMonitor;
 import io.spillway.tiering.targets.admin.EvacuationJobs;
-import io.spillway.transfer.free.FreeJob;
-import io.spillway.transfer.free.FreeJobs;
-import io.spillway.transfer.free.QuarantineWatch;
 import io.spillway.transfer.job.OffloadedShares;
 import io.spillway.transfer.job.TransferJobs;
-import io.spillway.transfer.smb.SmbShares;
 import org.slf4j.LoggerFactory;
 
 /** A running node: a Micronaut context with the beans of this package's factories. */
@@ -276,7 +276,9 @@ public final class Appliance implements AutoCloseable {
         FreeJobs freeJobs = context.getBean(FreeJobs.class);
         SmbShares smb = context.getBean(SmbShares.class);
         ClusterNode cluster = context.getBean(ClusterNode.class);
-        Supplier<Stream<SmbShares.Use>> uses = () -> Stream.of(transfers.listFolders(),
+        Supplier<Stream<SmbShares.Use>> uses = () -> Stream.of(
+                transfers.listRequestsInUse().map(request -> new SmbShares.Use(request.bucket().namespace(),
+                        request.isExport() ? request.destination() : request.source())),
                 freeJobs.list().stream().filter(job -> !job.state().isOver()).map(FreeJob::request)
                         .map(request -> new SmbShares.Use(request.bucket().namespace(), request.folder().path())),
                 surveys.list().stream().filter(job -> !job.state().isOver())

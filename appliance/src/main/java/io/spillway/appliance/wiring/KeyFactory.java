@@ -28,10 +28,10 @@ import io.spillway.keys.MasterKeyRotation;
 import io.spillway.keys.MasterKeySource;
 import io.spillway.membership.ClusterMembership;
 import io.spillway.notifications.alert.ChannelStore;
+import io.spillway.share.smb.SmbShares;
 import io.spillway.tiering.targets.OpenTargets;
 import io.spillway.tiering.targets.admin.KeyRotation;
 import io.spillway.transfer.job.JobStore;
-import io.spillway.transfer.smb.SmbShares;
 import jakarta.inject.Singleton;
 
 /** Assembles the master key and the stores whose secrets it seals. */

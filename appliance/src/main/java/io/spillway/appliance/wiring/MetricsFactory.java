@@ -28,6 +28,7 @@ import io.spillway.notifications.Webhooks;
 import io.spillway.notifications.alert.Alerts;
 import io.spillway.replication.SitePair;
 import io.spillway.replication.SitePairs;
+import io.spillway.share.free.FreeJobs;
 import io.spillway.statistics.Statistics;
 import io.spillway.statistics.Traffic;
 import io.spillway.statistics.UsageLedger;
@@ -39,7 +40,6 @@ import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.status.MeteredTransitions;
 import io.spillway.tiering.status.TierStatistics;
 import io.spillway.tiering.targets.admin.TargetAdministration;
-import io.spillway.transfer.free.FreeJobs;
 import jakarta.inject.Singleton;
 
 /** Assembles the Prometheus metrics and the history. */

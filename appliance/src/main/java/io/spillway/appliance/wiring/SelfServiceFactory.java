@@ -20,8 +20,8 @@ import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.gateway.s3.S3Gateway;
 import io.spillway.membership.ClusterMembership;
-import io.spillway.transfer.free.FreeJobs;
-import io.spillway.transfer.free.NoteAdvice;
+import io.spillway.share.free.FreeJobs;
+import io.spillway.share.free.NoteAdvice;
 import jakarta.inject.Singleton;
 
 /** Opens the port on which users get freed files back, if it has an address. */

@@ -11,16 +11,12 @@ import io.micronaut.context.BeanProvider;
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.configuration.TransferConfiguration;
-import io.spillway.appliance.free.EngineOffsiteCopies;
 import io.spillway.appliance.free.FreeRequests;
-import io.spillway.appliance.free.RecoveryProof;
+import io.spillway.appliance.free.TestedRecovery;
 import io.spillway.appliance.node.NodeFolders;
 import io.spillway.appliance.recovery.RecoveryTestJobs;
 import io.spillway.appliance.survey.Savings;
 import io.spillway.appliance.survey.SurveyJobs;
-import io.spillway.appliance.transfer.EngineDirectTargets;
-import io.spillway.appliance.transfer.EngineOffloadTargets;
-import io.spillway.appliance.transfer.EngineTiering;
 import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.alarm.AlarmBook;
@@ -31,6 +27,17 @@ import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.keys.AccountKeys;
 import io.spillway.policy.Rule;
 import io.spillway.policy.fact.PoolUse;
+import io.spillway.share.ShareJobs;
+import io.spillway.share.engine.EngineDirectTargets;
+import io.spillway.share.engine.EngineOffloadTargets;
+import io.spillway.share.engine.EngineTiering;
+import io.spillway.share.free.FreeJobs;
+import io.spillway.share.free.FreedSpace;
+import io.spillway.share.free.NoteAdvice;
+import io.spillway.share.free.OffsiteCopies;
+import io.spillway.share.free.SafeLists;
+import io.spillway.share.server.ShareAccess;
+import io.spillway.share.smb.SmbShares;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.cost.price.PriceCatalog;
 import io.spillway.tiering.keys.Rehearsals;
@@ -42,15 +49,9 @@ import io.spillway.tiering.targets.TargetProviders;
 import io.spillway.transfer.bucket.Tiering;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.folder.FolderList;
-import io.spillway.transfer.free.FreeAccess;
-import io.spillway.transfer.free.FreeJobs;
-import io.spillway.transfer.free.FreedSpace;
-import io.spillway.transfer.free.NoteAdvice;
-import io.spillway.transfer.free.SafeLists;
 import io.spillway.transfer.job.JobStore;
 import io.spillway.transfer.job.TransferJobs;
 import io.spillway.transfer.job.Transfers;
-import io.spillway.transfer.smb.SmbShares;
 import jakarta.inject.Singleton;
 
 /** Assembles imports and exports. */
@@ -84,13 +85,11 @@ final class TransferFactory {
     }
 
     @Singleton
-    TransferRequests transfers(Tiering tiering, JobStore store, TargetProviders providers, TargetRecords targets,
-            AlarmBook alarms, SmbShares smb, FreeJobs freeJobs) {
-        Supplier<List<Path>> own = () -> providers.ownFolders(targets);
+    TransferRequests transfers(Tiering tiering, JobStore store,
+            AlarmBook alarms, FreeJobs freeJobs) {
         var transfers = new Transfers(cluster.store(), cluster.imports(), cluster.batchReads(), tiering,
-                allowedFolders(TransferConfiguration.IMPORT_FOLDERS, configuration.transfer().importFolders(), own),
-                allowedFolders(TransferConfiguration.EXPORT_FOLDERS, configuration.transfer().exportFolders(), own),
-                smb, freeJobs,
+                freeJobs.access().readable(), freeJobs.access().exports(),
+                new ShareJobs(freeJobs, tiering.offloadTargets(), clock),
                 // Two jobs together take at most half of the store's write buffers.
                 switch (configuration.node().profile()) {
                     case SMALL -> 16;
@@ -113,15 +112,17 @@ final class TransferFactory {
     @Singleton
     FreeJobs freeJobs(Tiering tiering, TieringEngine engine, Rehearsals rehearsals, TargetProviders providers,
             TargetRecords targets, SmbShares smb, BeanProvider<RecoveryTestJobs> tests, NoteAdvice advice) {
-        var recovery = new RecoveryProof(rehearsals, tests::get, cluster.directory().levels());
+        var recovery = new TestedRecovery(rehearsals, tests::get, cluster.directory().levels());
         Supplier<List<Path>> own = () -> providers.ownFolders(targets);
-        var access = new FreeAccess(
+        var access = new ShareAccess(
                 allowedFolders(TransferConfiguration.IMPORT_FOLDERS, configuration.transfer().importFolders(), own),
-                allowedFolders(TransferConfiguration.FREE_FOLDERS, List.of(), own), smb);
+                allowedFolders(TransferConfiguration.FREE_FOLDERS, List.of(), own),
+                allowedFolders(TransferConfiguration.EXPORT_FOLDERS, configuration.transfer().exportFolders(), own),
+                smb);
         StateStore state = cluster.directory().stateStore();
         return shutdown.add("free-source jobs", new FreeJobs(cluster.store(), cluster.batchReads(), cluster.ledger(),
                 cluster.directory().levels(), advice,
-                bucket -> new EngineOffsiteCopies(bucket, cluster.directory(), cluster.store(), engine, tiering,
+                bucket -> new OffsiteCopies(bucket, cluster.directory(), cluster.store(), engine, tiering,
                         recovery),
                 access,
                 new SafeLists(configuration.node().data().resolve("safe-lists")), new FreedSpace(state),

@@ -125,7 +125,7 @@ class ArchitectureTest {
     static final ArchRule UNBOUNDID_STAYS_IN_SINGLE_SIGN_ON = only("com.unboundid..", "io.spillway.identity.sso..");
 
     @ArchTest
-    static final ArchRule SMBJ_STAYS_IN_ITS_PACKAGE = only("com.hierynomus..", "io.spillway.transfer.smb..");
+    static final ArchRule SMBJ_STAYS_IN_ITS_PACKAGE = only("com.hierynomus..", "io.spillway.share.smb..");
 
     @ArchTest
     static final ArchRule JFUSE_STAYS_IN_THE_MOUNT = only("org.cryptomator..", "io.spillway.mount");

@@ -23,6 +23,7 @@ record Module(String root, Set<String> known) {
             module("gateway.s3", "cluster.api", "policy"), module("tier", "cluster.api", "cloud.api", "policy"),
             module("gateway.swift", "gateway.s3", "cluster.api", "policy"),
             module("transfer", "cloud.api", "cluster.api", "policy"), module("mount", "transfer"),
+            module("share", "transfer", "tier", "tiering", "cluster", "cluster.api", "policy"),
             module("replication", "cluster.api", "cluster", "cloud.api"),
             module("membership", "keys", "cluster.api", "cluster"), module("format1", "cluster.api", "cluster"),
             module("tiering", "keys", "policy", "cloud.api", "cluster.api", "cluster", "tier"),
@@ -36,7 +37,8 @@ record Module(String root, Set<String> known) {
             module("bench", "policy", "cloud.api", "cluster.api", "cluster", "cloud.directory", "tier", "erasure"),
             module("appliance", "keys", "policy", "cloud.api", "cluster.api", "cluster", "membership", "tiering",
                     "format1",
-                    "identity", "notifications", "gateway.s3", "gateway.swift", "tier", "transfer", "replication",
+                    "identity", "notifications", "gateway.s3", "gateway.swift", "tier", "transfer", "share",
+                    "replication",
                     "admin",
                     "dashboard", "functions", "mount", "cli", "statistics"));
     private static final Map<String, Optional<Module>> BY_PACKAGE = new ConcurrentHashMap<>();

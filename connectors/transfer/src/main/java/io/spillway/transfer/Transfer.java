@@ -2,6 +2,7 @@ package io.spillway.transfer;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
 
@@ -17,6 +18,11 @@ public interface Transfer extends AutoCloseable {
      * Checks that the transfer can run, and changes nothing. Returns what the operator should know before it starts.
      */
     List<Notice> check() throws TransferException, ObjectStoreException;
+
+    /** Returns the free space of a destination outside the appliance. */
+    default OptionalLong readExternalFreeBytes() throws TransferException {
+        return OptionalLong.empty();
+    }
 
     /** Creates or configures the destination. Called each time copying starts or resumes. */
     void prepare() throws TransferException, ObjectStoreException;
@@ -52,6 +58,9 @@ public interface Transfer extends AutoCloseable {
 
     /** Adds results that belong to no item, such as extra objects, to a finished comparison. */
     void finishComparison(Tally compared) throws TransferException, ObjectStoreException;
+
+    /** Records what a job has copied, just before it ends. A crash may repeat the call. */
+    default void complete(Tally copied) throws ObjectStoreException {}
 
     @Override
     default void close() {}

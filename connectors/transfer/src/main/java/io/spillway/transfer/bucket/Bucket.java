@@ -163,6 +163,12 @@ public final class Bucket {
                         ObjectRef.current(name, key));
     }
 
+    /** Returns the current object of a name below the prefix. */
+    public Optional<ObjectStat> find(String relative) throws ObjectStoreException {
+        Optional<ObjectKey> key = key(relative);
+        return key.isPresent() ? current(key.get()) : Optional.empty();
+    }
+
     public ObjectContent openVersion(ObjectStat version) throws ObjectStoreException {
         return store.get(new RequestContext(ObjectFilters.EXPORT, "export", Instant.MAX), version.ref());
     }

@@ -6,6 +6,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -19,6 +20,7 @@ import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.transfer.ShareNames;
+import io.spillway.transfer.TransferException;
 import io.spillway.transfer.folder.FileAcls;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
@@ -37,10 +39,14 @@ final class Destination {
     private final HardLinks links;
     private final FolderGuards guards;
     private final String source;
-    private final Optional<PutBack> putBack;
+    private final Optional<Additions> additions;
     private final int permissions;
     private final int permissionsWithoutAcl;
     private final boolean sharesSyncs;
+    private final String fileSystem;
+
+    /** The terms of a {@link FolderWriter}, which replaces nothing, and whose files count as read when they arrive. */
+    record Additions(CreatedFolders folders, InstantSource clock) {}
 
     /** Finds the object that holds a folder's attributes, by a relative name that ends in a slash. */
     interface FolderObjects {
@@ -52,11 +58,12 @@ final class Destination {
      * @param source tells this export from others to the same root
      * @param maxDefaultMode limits the root's permissions where they pass to what clients stored without a mode
      */
-    Destination(Path root, Set<Path> ownFolders, String source, FolderObjects folderObjects, Optional<PutBack> putBack,
+    Destination(Path root, Set<Path> ownFolders, String source, FolderObjects folderObjects,
+            Optional<Additions> additions,
             FolderGuards guards, int maxDefaultMode) throws IOException {
         this.guards = guards;
         this.source = source;
-        this.putBack = putBack;
+        this.additions = additions;
         this.root = root;
         this.ownFolders = ownFolders;
         this.folderObjects = folderObjects;
@@ -69,8 +76,34 @@ final class Destination {
                 & (xattrs.containsKey(FileAcls.POSIX) && !xattrs.containsKey(FileAcls.POSIX_DEFAULT)
                         ? permissionsWithoutAcl
                         : mode);
-        sharesSyncs = Set.of("ext4", "xfs").contains(Files.getFileStore(root).type())
+        fileSystem = Files.getFileStore(root).type();
+        sharesSyncs = Set.of("ext4", "xfs").contains(fileSystem)
                 && !System.getProperty("os.version").matches("([2-4]|5\\.[0-7])\\..*");
+    }
+
+    static void requireWritable(Path root) throws TransferException {
+        if (!Posix.mayAccess(root, Posix.W_OK)) {
+            throw new TransferException.Refused("the appliance cannot write to " + FileNames.text(root)
+                    + "; give the user of the service write access, and under systemd add the folder to"
+                    + " ReadWritePaths");
+        }
+    }
+
+    static long readFreeBytes(Path root) throws TransferException {
+        try {
+            return Files.getFileStore(root).getUsableSpace();
+        } catch (IOException e) {
+            throw failure(root, e);
+        }
+    }
+
+    static TransferException failure(Path root, IOException cause) {
+        return new TransferException.Unreachable(
+                "the folder " + FileNames.text(root) + " fails: " + Posix.reason(cause));
+    }
+
+    String fileSystem() {
+        return fileSystem;
     }
 
     Path root() {
@@ -81,8 +114,8 @@ final class Destination {
         return permissions;
     }
 
-    Optional<PutBack> putBack() {
-        return putBack;
+    Optional<Additions> additions() {
+        return additions;
     }
 
     /**
@@ -90,7 +123,7 @@ final class Destination {
      * in it may run together, and must not publish each other's unfinished files.
      */
     String temporaryName(Path path) {
-        String owner = putBack.isPresent() ? "/" + source : "";
+        String owner = additions.isPresent() ? "/" + source : "";
         return ".spillway-" + UUID.nameUUIDFromBytes((FileNames.name(path) + owner).getBytes(StandardCharsets.UTF_8));
     }
 
@@ -124,7 +157,7 @@ final class Destination {
 
     /** Creates the folders that a file needs. Each has its owner and its ACL before it gets its name. */
     void createFolders(Path folder, ExportedFile file) throws IOException, ObjectStoreException {
-        if (folder.equals(root)) {
+        if (folder.equals(root) || isRealFolder(folder)) {
             return;
         }
         Path parentPath = Objects.requireNonNull(folder.getParent());
@@ -141,6 +174,15 @@ final class Destination {
             if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
                 throw new IOException(FileNames.name(folder) + " is a file or a symbolic link, not a folder", e);
             }
+        }
+    }
+
+    /** This takes the same few system calls at any depth. */
+    private static boolean isRealFolder(Path folder) {
+        try (var _ = OpenFolder.open(folder)) {
+            return true;
+        } catch (IOException _) {
+            return false;
         }
     }
 
@@ -162,7 +204,7 @@ final class Destination {
             try (OpenFolder created = OpenFolder.open(folder.resolveSibling(temporary))) {
                 initialize(created.handle(), stored, file, guards.findTopFolderAt(folder, file));
                 parent.renameWithoutReplacing(temporary, folder);
-                putBack.ifPresent(job -> job.recordCreated(folder));
+                additions.ifPresent(added -> added.folders().add(relativeName(folder)));
             } catch (IOException e) {
                 Files.deleteIfExists(parent.handle().resolve(temporary));
                 throw e;
@@ -185,7 +227,7 @@ final class Destination {
             ExportedAttributes.removeAcls(folder);
             ExportedAttributes.setMode(folder, permissionsWithoutAcl);
             TopFolder above = file.attributes().topFolder().orElseThrow();
-            if (!above.isPublic() && putBack.isEmpty()) {
+            if (!above.isPublic() && additions.isEmpty()) {
                 // Otherwise the owner of a private folder could not enter its subfolders.
                 boolean _ = ExportedAttributes.trySetOwner(folder, above.uid(), above.gid());
             }

@@ -29,7 +29,6 @@ import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.ForeignEntry;
 import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.folder.SourceFile;
-import io.spillway.transfer.free.ShareLedger;
 
 /** Plans, writes and compares the file of one object in a {@link FolderExport}. */
 final class ExportItem implements Item {
@@ -47,21 +46,8 @@ final class ExportItem implements Item {
     /** The result, if the batch has already written this file. */
     Optional<WriteResult> written = Optional.empty();
     boolean inDoubt;
-    /** Whether the comparison has found the file with all its attributes. */
-    boolean isWhole;
-    private boolean takenBack;
 
-    record WriteResult(ExportedFile file, long size, boolean hasOwner) {
-        long occupiedBytes() {
-            try {
-                // Some file systems report the blocks of a new file late, so only sparse files are measured.
-                return file.attributes().isSparse() ? Math.min(size, Posix.allocatedBytes(file.path())) : size;
-            } catch (IOException _) {
-                // A user has already moved the file.
-                return size;
-            }
-        }
-    }
+    record WriteResult(ExportedFile file, long size, boolean hasOwner) {}
 
     ExportItem(FolderExport export, String name, ObjectStat listed, Destination destination) {
         this.export = export;
@@ -78,13 +64,11 @@ final class ExportItem implements Item {
         return manifest ? Long.MAX_VALUE : listed.size();
     }
 
-    /** Returns the file to export, or empty if it is unchanged, was in the quarantine or has a problem. */
+    /** Returns the file to export, or empty if it is unchanged or has a problem. */
     Optional<ExportedFile> fileToWrite() throws ObjectStoreException {
         ExportedFile file = file(listed);
         try {
-            boolean needed = examine(listed, file, new Tally()).filter(work -> work != Count.UNCHANGED).isPresent();
-            takenBack = needed && takeBack(file);
-            return needed && !takenBack ? Optional.of(file) : Optional.empty();
+            return examine(listed, file, new Tally()).filter(work -> work != Count.UNCHANGED).map(_ -> file);
         } catch (IOException _) {
             return Optional.empty();
         }
@@ -95,50 +79,14 @@ final class ExportItem implements Item {
         return name;
     }
 
-    /** Other tools' folders and links get their own names, unless another object has that name. */
     private ExportedFile file(ObjectStat object) throws ObjectStoreException {
-        Optional<ForeignEntry> foreign = ExportedFile.foreign(name, object);
-        String plain = foreign.map(ForeignEntry::name).orElse(name);
-        Optional<ObjectStat> rival = plain.equals(name) ? Optional.empty() : export.find(plain);
-        if (foreign.filter(entry -> !entry.isFolder()).isPresent()) {
-            return file(rival.isPresent() || export.bucket.hasFolder(plain) ? name : plain, object);
-        }
-        if (!isFolder(name, object) || (rival.isPresent() && !isFolder(plain, rival.get()))) {
-            return file(name, object);
-        }
-        // All markers of one folder must agree on its attributes.
-        return file(plain + "/", export.find(plain + "/").or(() -> rival).orElse(object));
+        return new ExportNames(export.bucket, destination).fileOf(name, object);
     }
 
-    private ExportedFile file(String path, ObjectStat object) {
-        return destination.resolve(path, object);
-    }
-
-    /** As in the mount, any empty object yields to a folder of its name. */
-    private boolean isFolder(String relative, ObjectStat object) throws ObjectStoreException {
-        return object.size() == 0 && !relative.endsWith("/")
-                && (ExportedFile.foreign(relative, object).isPresent() || export.bucket.hasFolder(relative));
-    }
-
-    private boolean takeBack(ExportedFile file) throws IOException, ObjectStoreException {
-        if (export.putBack.isEmpty() || file.type() != FileStatus.FILE) {
-            return false;
-        }
-        destination.createFolders(file.folder(), file);
-        boolean taken = export.putBack.get().takeBack(name, file);
-        if (taken) {
-            export.putBack.get().recordReturned(listed);
-        }
-        return taken;
-    }
-
-    /** A put-back leaves the folders that it finds alone. So does an export if their own ACL may guard other files. */
+    /** An export leaves a folder alone if its own ACL may guard other files. */
     private boolean isKeptFolder(ExportedFile file, FileStatus existing) throws IOException {
         return file.type() == FileStatus.FOLDER && existing.type() == FileStatus.FOLDER
-                && (export.putBack.isPresent()
-                        ? !export.putBack.get().hasCreated(file.path())
-                        : !export.request.has(Option.OVERWRITE)
-                                && file.attributes().hasOtherAcl(file.path(), existing));
+                && !export.request.has(Option.OVERWRITE) && file.attributes().hasOtherAcl(file.path(), existing);
     }
 
     private boolean isForbidden(ExportedFile file) {
@@ -162,10 +110,6 @@ final class ExportItem implements Item {
         Optional<FileStatus> existing = file.existing(realFolders);
         if (existing.isEmpty()) {
             return Optional.of(Count.NEW);
-        }
-        if (export.putBack.isPresent()) {
-            // The comparison reports a file that differs.
-            return Optional.of(Count.UNCHANGED);
         }
         if (file.difference(existing.get(), object.size()).isEmpty()) {
             // The destination may be unable to hold what is missing, so only --overwrite tries again.
@@ -233,10 +177,8 @@ final class ExportItem implements Item {
     }
 
     private void warnOfUnknownAcl(ExportedFile file, Tally tally) {
-        if (file.attributes().mayGrantMore()) {
-            tally.report(export.level.isAtLeast(FormatLevel.V26) ? Kind.ACL_UNKNOWN : Kind.ACL, name,
-                    "an earlier release imported it; if it had an ACL, check who can read the copy");
-        }
+        file.attributes().findUnknownAcl().ifPresent(detail -> tally
+                .report(export.level.isAtLeast(FormatLevel.V26) ? Kind.ACL_UNKNOWN : Kind.ACL, name, detail));
     }
 
     private void reportArchived(Tally tally) {
@@ -245,11 +187,6 @@ final class ExportItem implements Item {
 
     @Override
     public void copy(Tally tally) throws TransferException, ObjectStoreException {
-        if (takenBack) {
-            tally.add(Count.TOTAL, listed.size());
-            tally.add(Count.COPIED, listed.size());
-            return;
-        }
         if (written.isPresent()) {
             tally.add(Count.TOTAL, listed.size());
             count(written.get(), tally);
@@ -263,16 +200,8 @@ final class ExportItem implements Item {
             ExportedFile file = file(object.get());
             Optional<Count> work = examine(object.get(), file, tally);
             if (work.equals(Optional.of(Count.UNCHANGED)) && !inDoubt && contentsMatch(file, object.get())) {
-                if (export.putBack.isEmpty()) {
-                    relink(file);
-                }
+                relink(file);
                 tally.add(Count.UNCHANGED, object.get().size());
-            } else if (work.equals(Optional.of(Count.UNCHANGED)) && export.putBack.isPresent()) {
-                // The failed batch may have given the file its name, which is then not durable yet.
-                FileTrees.sync(file.folder());
-                tally.add(Count.UNCHANGED, object.get().size());
-            } else if (work.isPresent() && takeBack(file)) {
-                tally.add(Count.COPIED, object.get().size());
             } else if (work.isPresent()) {
                 write(tally);
             }
@@ -301,24 +230,10 @@ final class ExportItem implements Item {
         }
     }
 
-    void indexExistingLink() {
-        ExportedFile file = file(name, listed);
-        try {
-            Optional<FileStatus> existing = file.linkIdentity().isEmpty() || isForbidden(file)
-                    ? Optional.empty()
-                    : file.existing(new HashMap<>());
-            if (existing.isPresent() && file.difference(existing.get(), listed.size()).isEmpty()) {
-                relink(file);
-            }
-        } catch (IOException _) {
-            // The comparison reports the names that stay separate.
-        }
-    }
-
     private void relink(ExportedFile file) throws IOException {
         if (file.linkIdentity().isPresent()) {
             try (ExportWriter writer = new ExportWriter(destination, 1)) {
-                if (writer.relink(file, export.throttle) && export.putBack.isEmpty()) {
+                if (writer.relink(file, export.throttle)) {
                     writer.publish(!export.request.has(Option.OVERWRITE));
                 }
             }
@@ -326,8 +241,8 @@ final class ExportItem implements Item {
     }
 
     private void write(Tally tally) throws IOException, ObjectStoreException {
-        // A client may have replaced the object since it was examined. A freed file returns as the version that left.
-        try (ObjectContent content = isFreed() ? export.bucket.openVersion(listed) : export.bucket.open(key);
+        // A client may have replaced the object since it was examined.
+        try (ObjectContent content = export.bucket.open(key);
                 ExportWriter writer = new ExportWriter(destination, 1)) {
             ExportedFile file = file(content.stat());
             boolean owned = writer.write(file, content, export.throttle);
@@ -336,20 +251,11 @@ final class ExportItem implements Item {
         }
     }
 
-    private boolean isFreed() {
-        return export.putBack.isPresent() && ShareLedger.entryOf(listed).isPresent();
-    }
-
     private void count(WriteResult result, Tally tally) {
         if (!result.hasOwner()) {
             tally.report(Kind.OWNER_NOT_SET, name, "");
         }
         tally.add(Count.COPIED, result.size());
-        export.putBack.ifPresent(job -> job.recordReturned(listed));
-        if (result.file().type() == FileStatus.FILE
-                && (isFreed() || export.putBack.filter(job -> !job.ledger().isKept()).isPresent())) {
-            tally.add(Count.FETCHED, result.occupiedBytes());
-        }
         if (result.file().type() == FileStatus.LINK) {
             tally.report(Kind.SYMBOLIC_LINK, name, "");
         }
@@ -402,24 +308,17 @@ final class ExportItem implements Item {
             if (existing.isEmpty()) {
                 tally.report(Kind.MISSING, name, "");
             } else if (isKeptFolder(file, existing.get())) {
-                if (export.putBack.isEmpty()) {
-                    tally.report(Kind.ACL, name, "the folder keeps another ACL; --overwrite replaces it");
-                }
+                tally.report(Kind.ACL, name, "the folder keeps another ACL; --overwrite replaces it");
                 tally.add(Count.IDENTICAL, object.size());
                 return;
-            } else if (difference.isEmpty() && contentsMatch(file, object)
-                    && !(export.putBack.isPresent()
-                            && export.putBack.get().isOtherThanFreed(listed, export.throttle))) {
-                Map<Kind, String> omissions = file.attributes().findOmissions(file.path(), existing.get());
-                omissions.forEach((kind, detail) -> tally.report(kind, name, detail));
-                isWhole = omissions.isEmpty();
+            } else if (difference.isEmpty() && contentsMatch(file, object)) {
+                file.attributes().findOmissions(file.path(), existing.get())
+                        .forEach((kind, detail) -> tally.report(kind, name, detail));
                 warnOfUnknownAcl(file, tally);
                 tally.add(Count.IDENTICAL, object.size());
                 return;
             } else {
-                tally.report(export.putBack.isPresent() ? Kind.KEPT : Kind.DIFFERENT, name,
-                        difference.orElse("contents")
-                                + (isFreed() ? PutBack.FREED_FILE_STAYS : ""));
+                tally.report(Kind.DIFFERENT, name, difference.orElse("contents"));
             }
         } catch (IOException e) {
             tally.report(Kind.MISSING, name, Posix.reason(e));

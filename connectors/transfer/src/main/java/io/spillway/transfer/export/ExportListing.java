@@ -14,7 +14,7 @@ import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.bucket.Bucket;
 
 /** Lists the objects of an export in pages: all under its prefix, or one file or folder there. */
-final class ExportListing {
+public final class ExportListing {
     private final Bucket bucket;
     private final String folder;
     /** A listing starts behind a key, so the named file and the folder's own object are looked up. */
@@ -25,7 +25,7 @@ final class ExportListing {
      * @param path the only file or folder to list; empty for all
      * @param after the last name that is done; empty for the beginning
      */
-    ExportListing(Bucket bucket, TransferRequest request, String path, String after) {
+    public ExportListing(Bucket bucket, TransferRequest request, String path, String after) {
         this.bucket = bucket;
         // The object whose key is the prefix represents the export's folder, and is skipped.
         exactNames = Stream.of(path, path + "/").filter(name -> !path.isEmpty() && name.length() > after.length())
@@ -39,7 +39,7 @@ final class ExportListing {
     }
 
     /** Returns the next keys in order. The object is empty if it was there at the export's moment, and is gone. */
-    SequencedMap<ObjectKey, Optional<ObjectStat>> nextPage() throws ObjectStoreException {
+    public SequencedMap<ObjectKey, Optional<ObjectStat>> nextPage() throws ObjectStoreException {
         SequencedMap<ObjectKey, Optional<ObjectStat>> page = new TreeMap<>();
         for (ObjectKey key : exactNames.stream().flatMap(name -> bucket.key(name).stream()).toList()) {
             bucket.current(key).ifPresent(object -> page.put(key, Optional.of(object)));

@@ -106,7 +106,7 @@ final class ExportWriter implements Closeable {
             Path folder = enter(files.getKey()).handle();
             Map<Path, Boolean> realFolders = new HashMap<>(Map.of(files.getKey(), true));
             for (ExportedFile file : files.getValue()) {
-                if (destination.putBack().isPresent()) {
+                if (destination.additions().isPresent()) {
                     enter(files.getKey()).renameWithoutReplacing(file.temporaryName(), file.path());
                     continue;
                 }

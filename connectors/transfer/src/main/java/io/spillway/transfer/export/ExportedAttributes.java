@@ -105,9 +105,10 @@ final class ExportedAttributes {
         return imported.linkIdentity().filter(_ -> trusted);
     }
 
-    /** Returns whether an ACL that was not recorded may have restricted what the mode grants. */
-    boolean mayGrantMore() {
-        return fromEarlierRelease && type != FileStatus.LINK && (narrowMode & 077) != 0;
+    /** Returns a warning if an ACL that was not recorded may have restricted what the mode grants. */
+    Optional<String> findUnknownAcl() {
+        return Optional.of("an earlier release imported it; if it had an ACL, check who can read the copy")
+                .filter(_ -> fromEarlierRelease && type != FileStatus.LINK && (narrowMode & 077) != 0);
     }
 
     /**
@@ -290,7 +291,7 @@ final class ExportedAttributes {
                 : Optional.of("mode");
     }
 
-    private boolean hasOwner(FileStatus status) {
+    boolean hasOwner(FileStatus status) {
         return metadata.uid().orElse(status.uid()) == status.uid()
                 && metadata.gid().orElse(status.gid()) == status.gid();
     }

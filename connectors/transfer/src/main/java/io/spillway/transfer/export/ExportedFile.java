@@ -66,7 +66,8 @@ public final class ExportedFile {
         type = name.endsWith("/") ? FileStatus.FOLDER : link ? FileStatus.LINK : FileStatus.FILE;
         attributes = new ExportedAttributes(object, metadata, type, destination.permissions());
         modified = metadata.modified().orElse(object.modified());
-        accessed = destination.putBack().map(PutBack::now).or(metadata::accessed).orElse(modified);
+        accessed = destination.additions().map(added -> added.clock().instant()).or(metadata::accessed)
+                .orElse(modified);
     }
 
     static Optional<ForeignEntry> foreign(String name, ObjectStat object) {

@@ -16,17 +16,18 @@ import io.spillway.transfer.ItemBatch;
 import io.spillway.transfer.bucket.Bucket;
 
 /** Fetches the batches of one job, and bounds the bytes that they hold together. Thread-safe. */
-final class FetchBudget {
+public final class FetchBudget {
     /** Ten batches, in a heap of 320 MiB, fill 1 Gbit/s at 60 ms. */
     private final Semaphore memory = new Semaphore(
             Math.clamp(Hardware.detect().heap() / 8, 2 * ItemBatch.MAX_BYTES, 64 * ItemBatch.MAX_BYTES), true);
 
-    interface Writer {
+    public interface Writer {
         void write(int index, ObjectContent content) throws IOException, ObjectStoreException;
     }
 
     /** Passes on each object that could be fetched with the others. The caller retries the rest individually. */
-    void fetch(Bucket bucket, List<ObjectStat> objects, Throttle throttle, Writer writer) throws ObjectStoreException {
+    public void fetch(Bucket bucket, List<ObjectStat> objects, Throttle throttle, Writer writer)
+            throws ObjectStoreException {
         int bytes = Math.toIntExact(objects.stream().mapToLong(ObjectStat::size).sum());
         try (var _ = Work.waitFor(Wait.QUEUE)) {
             memory.acquireUninterruptibly(bytes);

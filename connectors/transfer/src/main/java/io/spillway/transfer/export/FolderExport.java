@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -42,15 +43,13 @@ import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.LocalTree;
 import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.folder.TopFolder;
-import io.spillway.transfer.free.LedgerMigration;
-import io.spillway.transfer.free.ShareLedger;
 
 /**
  * Copies the objects of a bucket, as they are or as they were, into a folder, with their times, modes and owners.
  * Deletes nothing there.
  */
 public final class FolderExport implements Transfer {
-    private static final int BATCH_FILES = 256;
+    static final int BATCH_FILES = 256;
     /** The findings at the end of a job are stored in one step. Further ones are only counted. */
     private static final int MAX_NAMED_KEYS = 100;
 
@@ -61,18 +60,11 @@ public final class FolderExport implements Transfer {
     final Bucket bucket;
     final Throttle throttle;
     final FormatLevel level;
-    final Optional<PutBack> putBack;
     private final FetchBudget memory = new FetchBudget();
 
-    /**
-     * @param selectedPath the only file or folder below the prefix to write; empty for all
-     * @param ledger present for a put-back
-     */
+    /** @param selectedPath the only file or folder below the prefix to write; empty for all */
     public FolderExport(TransferRequest request, String selectedPath, Folder folder, AllowedFolders allowed,
-            Bucket bucket,
-            Throttle throttle, FormatLevel level, InstantSource clock, Optional<ShareLedger> ledger) {
-        putBack = ledger
-                .map(share -> new PutBack(share, new LocalTree(FileNames.path(folder.path()), Set.of()), clock));
+            Bucket bucket, Throttle throttle, FormatLevel level) {
         this.selectedPath = selectedPath;
         this.level = level;
         this.request = request;
@@ -84,15 +76,8 @@ public final class FolderExport implements Transfer {
 
     @Override
     public List<Notice> check() throws TransferException, ObjectStoreException {
-        if (!Posix.mayAccess(allowed.open(folder), Posix.W_OK)) {
-            throw new TransferException.Refused("the appliance cannot write to " + folder.path()
-                    + "; give the user of the service write access, and under systemd add the folder to"
-                    + " ReadWritePaths");
-        }
+        Destination.requireWritable(allowed.open(folder));
         boolean empty = new ExportListing(bucket, request, selectedPath, "").nextPage().isEmpty();
-        if (putBack.isPresent()) {
-            return List.of(putBack.get().check(request, !empty, throttle));
-        }
         List<Notice> notices = new ArrayList<>();
         if (bucket.past().isPresent()) {
             notices.add(describeMoment(bucket.past().get()));
@@ -110,25 +95,21 @@ public final class FolderExport implements Transfer {
                 : ", from the bucket's versions."), false);
     }
 
-    /** The free space of the destination. */
+    @Override
+    public OptionalLong readExternalFreeBytes() throws TransferException {
+        return OptionalLong.of(freeBytes());
+    }
+
     public long freeBytes() throws TransferException {
-        try {
-            return Files.getFileStore(allowed.open(folder)).getUsableSpace();
-        } catch (IOException e) {
-            throw unreachable(e);
-        }
+        return Destination.readFreeBytes(allowed.open(folder));
     }
 
     private TransferException unreachable(IOException e) {
-        return new TransferException.Unreachable("the folder " + folder.path() + " fails: " + Posix.reason(e));
+        return Destination.failure(FileNames.path(folder.path()), e);
     }
 
     @Override
     public void prepare() throws TransferException, ObjectStoreException {
-        if (putBack.isPresent()) {
-            // The job may have been planned before the upgrade.
-            putBack.get().migrate(throttle);
-        }
         Optional<TopFolder> top = request.has(Option.NEW_FOLDER) && !request.has(Option.KEEP_FOLDER_MODE)
                 ? findTopFolder("")
                 : Optional.empty();
@@ -156,11 +137,7 @@ public final class FolderExport implements Transfer {
                     .ifPresent(ancestors::add);
         }
         return new FolderGuards(root, prefix, ancestors,
-                putBack.isPresent()
-                        ? FolderGuards.RootPolicy.KEEP_ALL
-                        : request.has(Option.KEEP_FOLDER_MODE)
-                                ? FolderGuards.RootPolicy.KEEP
-                                : FolderGuards.RootPolicy.of(root));
+                request.has(Option.KEEP_FOLDER_MODE) ? FolderGuards.RootPolicy.KEEP : FolderGuards.RootPolicy.of(root));
     }
 
     /** The mode in the user metadata already grants no more than the folder's ACL. */
@@ -172,31 +149,12 @@ public final class FolderExport implements Transfer {
                 .or(() -> FileAttributes.storedIn(folder).map(_ -> TopFolder.UNKNOWN));
     }
 
-    /**
-     * A put-back cannot replace a file by a link, so it indexes the names that exist before it writes the others. No job
-     * frees a hard link.
-     */
-    @Override
-    public Items itemsToCopy(String after, Excludes excludes, Tally plan)
-            throws TransferException, ObjectStoreException {
-        if (putBack.isPresent() && (request.has(Option.ALL_FILES) || !putBack.get().ledger().isKept())) {
-            Items batches = items(after, excludes);
-            for (Optional<Item> next = batches.next(); next.isPresent(); next = batches.next()) {
-                throttle.throwIfStopped();
-                for (ExportItem object : ((Batch) next.get()).objects) {
-                    object.indexExistingLink();
-                }
-            }
-        }
-        return items(after, excludes);
-    }
-
     @Override
     public Items items(String after, Excludes excludes) throws TransferException, ObjectStoreException {
         Path root = allowed.open(folder);
         Destination destination;
         try {
-            destination = new Destination(root, allowed.ownFolders(), request.source(), this::find, putBack,
+            destination = new Destination(root, allowed.ownFolders(), request.source(), bucket::find, Optional.empty(),
                     createGuards(root), request.has(Option.NEW_FOLDER) ? 0700 : 0777);
         } catch (IOException e) {
             throw unreachable(e);
@@ -204,18 +162,14 @@ public final class FolderExport implements Transfer {
         Items objects = new Items() {
             private final Deque<Item> page = new ArrayDeque<>();
             private final ExportListing listing = new ExportListing(bucket, request, selectedPath, after);
-            private final Optional<FreedListing> freed = putBack.map(job -> job.list(request, after));
 
             @Override
             public Optional<Item> next() throws TransferException, ObjectStoreException {
-                while (page.isEmpty() && freed.map(FreedListing::hasNext).orElseGet(listing::hasNext)) {
+                while (page.isEmpty() && listing.hasNext()) {
                     throttle.throwIfStopped();
                     // An unmounted share must not be replaced by files in its mount point.
                     Path _ = allowed.open(folder);
-                    (freed.isPresent()
-                            ? freed.get().nextPage().toItems(object -> itemOf(object, destination))
-                            : itemsOf(listing, destination))
-                            .filter(item -> !excludes.matches(item.name())).forEach(page::add);
+                    itemsOf(listing, destination).filter(item -> !excludes.matches(item.name())).forEach(page::add);
                 }
                 return Optional.ofNullable(page.poll());
             }
@@ -240,26 +194,10 @@ public final class FolderExport implements Transfer {
                 .orElseGet(() -> new ExportItem(this, name, object, destination));
     }
 
-    Optional<ObjectStat> find(String relative) throws ObjectStoreException {
-        Optional<ObjectKey> other = bucket.key(relative);
-        return other.isPresent() ? bucket.current(other.get()) : Optional.empty();
-    }
-
     @Override
     public void finishComparison(Tally compared) throws TransferException, ObjectStoreException {
         if (bucket.past().isPresent() && !bucket.past().get().requireCovered().logged()) {
             reportMaybeDeleted(compared);
-        }
-        if (putBack.isEmpty() || !putBack.get().ledger().dependsOnNotes()) {
-            return;
-        }
-        Path _ = allowed.open(folder);
-        try {
-            LedgerMigration.compareNotes(putBack.get().ledger(), selectedPath, new Excludes(request.excludes()),
-                    compared,
-                    throttle);
-        } catch (IOException e) {
-            compared.report(Kind.NOTE_UNREAD, ShareNames.NOTE, Posix.reason(e));
         }
     }
 
@@ -297,17 +235,6 @@ public final class FolderExport implements Transfer {
         protected void lookUp() {
             Map<Path, Boolean> realFolders = new HashMap<>();
             objects.forEach(object -> object.realFolders = realFolders);
-        }
-
-        @Override
-        public void compare(Tally tally) throws TransferException, ObjectStoreException {
-            super.compare(tally);
-            if (putBack.isPresent()) {
-                ShareLedger ledger = putBack.get().ledger();
-                putBack.get().removeOutdatedNotes(objects.stream().map(ExportItem::name).toList());
-                ledger.close(objects.stream().filter(object -> object.isWhole && !ledger.isLeaving(object.listed))
-                        .map(object -> object.listed).toList());
-            }
         }
 
         @Override

@@ -16,6 +16,12 @@ import io.spillway.transfer.folder.Posix;
 * @param handle leads to the open folder, whatever happens to its name
 */
 record OpenFolder(Path path, int descriptor, Path handle, Object device) implements Closeable {
+    static final class LinkException extends IOException {
+        LinkException() {
+            super("its folder was replaced by a symbolic link");
+        }
+    }
+
     static OpenFolder open(Path path) throws IOException {
         int descriptor = Posix.open(path.resolve("."));
         try {
@@ -23,7 +29,7 @@ record OpenFolder(Path path, int descriptor, Path handle, Object device) impleme
             // A share that ignores case may spell the folder differently.
             Path real = Files.readSymbolicLink(handle);
             if (!real.equals(path) && !FileNames.text(real).equalsIgnoreCase(FileNames.text(path))) {
-                throw new IOException("its folder was replaced by a symbolic link");
+                throw new LinkException();
             }
             return new OpenFolder(path, descriptor, handle, Files.getAttribute(handle, "unix:dev"));
         } catch (IOException e) {

@@ -65,9 +65,8 @@ public final class ForegroundExport {
         Bucket above = openBucket(parent, store, reads);
         Optional<ObjectKey> file = name.isEmpty() || above.hasFolder(name) ? Optional.empty() : above.key(name);
         export = file.isPresent() && above.current(file.get()).isPresent()
-                ? new FolderExport(parent, name, folder, allowed, above, throttle, level, clock, Optional.empty())
-                : new FolderExport(request, "", folder, allowed, openBucket(request, store, reads), throttle, level,
-                        clock, Optional.empty());
+                ? new FolderExport(parent, name, folder, allowed, above, throttle, level)
+                : new FolderExport(request, "", folder, allowed, openBucket(request, store, reads), throttle, level);
     }
 
     /** Whatever cannot be read counts as lost, because nothing would repair it while the command waits. */

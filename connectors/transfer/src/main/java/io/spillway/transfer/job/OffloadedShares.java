@@ -84,7 +84,8 @@ public final class OffloadedShares {
      * has the only copies, since freeing compares each file with its object.
      */
     void requireNoConflict(TransferRequest request) throws JobRefusedException {
-        if (request.isExport() || (request.offload().isEmpty() && !transfers.freeJobs().dependsOn(request.bucket()))) {
+        if (request.isExport()
+                || (request.offload().isEmpty() && !transfers.shares().holdsFreedFiles(request.bucket()))) {
             return;
         }
         for (OffloadedShare other : list()) {

@@ -31,7 +31,6 @@ import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.job.TransferJob.Phase;
 import io.spillway.transfer.job.TransferJob.Progress;
-import io.spillway.transfer.smb.SmbShares;
 
 /**
  * Imports and exports. A pause gives up the objects that are being copied; they begin again when the job is resumed.
@@ -70,13 +69,10 @@ public final class TransferJobs extends JobRunner<TransferJob> {
         return shares;
     }
 
-    /** Returns the folders of the offloaded shares and of the open jobs. */
-    public Stream<SmbShares.Use> listFolders() {
-        return Stream
-                .concat(shares.list().stream().map(OffloadedShare::last),
-                        list().stream().filter(job -> !job.state().isOver()))
-                .map(TransferJob::request).map(request -> new SmbShares.Use(request.bucket().namespace(),
-                        request.isExport() ? request.destination() : request.source()));
+    /** Returns the requests of the offloaded shares and of the open jobs. */
+    public Stream<TransferRequest> listRequestsInUse() {
+        return Stream.concat(shares.list().stream().map(OffloadedShare::last),
+                list().stream().filter(job -> !job.state().isOver())).map(TransferJob::request);
     }
 
     /** Returns the plan's findings until the job starts copying, then those of the copy and the comparison. */

@@ -32,7 +32,6 @@ import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.bucket.FreeSpace;
 import io.spillway.transfer.job.TransferJob.Phase;
 import io.spillway.transfer.job.TransferJob.Progress;
-import io.spillway.transfer.offload.Selection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,7 +61,7 @@ final class TransferRun {
     /** Findings that no checkpoint counts yet. */
     private final List<Finding> unsaved = new ArrayList<>();
     private final EarlyRuns earlyRuns;
-    private final Selection selection = new Selection();
+    private final ShareTransfers.Opener shareOpener;
     private final long attemptBegun;
     private Progress progress;
 
@@ -74,6 +73,7 @@ final class TransferRun {
         this.store = store;
         this.transfers = transfers;
         this.shares = shares;
+        this.shareOpener = transfers.shares().newOpener();
         this.ticker = ticker;
         this.copied = copied;
         this.progress = job.progress();
@@ -88,7 +88,7 @@ final class TransferRun {
         // A job that was planned on nearly full disks leaves clients more as space is freed.
         progress = progress.with(progress.survey().withMinHeadroom(FreeSpace.headroom(transfers.tiering().capacity())));
         FreeSpace space = new FreeSpace(transfers.tiering(), progress.survey().headroom());
-        try (Transfer transfer = transfers.open(job, store.credentials(job.id()), space, throttle, selection)) {
+        try (Transfer transfer = transfers.open(job, store.credentials(job.id()), space, throttle, shareOpener)) {
             advance(transfer);
         } catch (TransferException.NoSpace e) {
             idle.run();
@@ -136,10 +136,7 @@ final class TransferRun {
         compareAndBackUp(transfer);
         Tally compared = new Tally().addAll(progress.of(Phase.COMPARE));
         transfer.finishComparison(compared);
-        if (job.request().putBackPath().isPresent()) {
-            transfers.freeJobs().freed().subtract(job.id(), job.request().bucket(), job.request().destination(),
-                    progress.of(Phase.COPY).get(Tally.Count.FETCHED));
-        }
+        transfer.complete(progress.of(Phase.COPY));
         run.checkpoint(now -> {
             store.append(job.id(), Phase.COMPARE, JobStore.listed(progress.of(Phase.COMPARE)), compared.findings());
             return now.with(progress.at(progress.cursor(), compared, Duration.ZERO, 0)).withState(JobState.DONE);

@@ -4,6 +4,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.format.FormatLevel;
@@ -30,18 +31,13 @@ import io.spillway.transfer.bucket.PacksAhead;
 import io.spillway.transfer.bucket.ReadBack;
 import io.spillway.transfer.bucket.Tiering;
 import io.spillway.transfer.export.FolderExport;
-import io.spillway.transfer.export.SmbPutBack;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.folder.FileTree;
 import io.spillway.transfer.folder.FolderImport;
 import io.spillway.transfer.folder.LocalTree;
-import io.spillway.transfer.free.FreeJobs;
 import io.spillway.transfer.job.TransferJob.Survey;
-import io.spillway.transfer.offload.FolderOffload;
-import io.spillway.transfer.offload.Selection;
 import io.spillway.transfer.s3.S3Import;
 import io.spillway.transfer.s3.S3Source;
-import io.spillway.transfer.smb.SmbShares;
 
 /**
  * Opens the transfer of a job on this node.
@@ -51,17 +47,17 @@ import io.spillway.transfer.smb.SmbShares;
  * @param threads how many files one job handles at a time, and how many objects it writes at a time
  */
 public record Transfers(ObjectStore store, ObjectImports imports, BatchReads reads, Tiering tiering,
-        AllowedFolders sources, AllowedFolders destinations, SmbShares smb, FreeJobs freeJobs,
+        AllowedFolders sources, AllowedFolders destinations, ShareTransfers shares,
         int threads, InstantSource clock, FormatLevels levels) {
     Transfer open(TransferJob job, Map<String, String> credentials, FreeSpace space, Throttle throttle,
-            Selection selection)
+            ShareTransfers.Opener shareOpener)
             throws TransferException, ObjectStoreException {
         TransferRequest request = job.request();
         Bucket bucket = new Bucket(store, reads, request, tiering.losses(),
                 new ReadBack(store, reads, request, job.id(),
                         job.progress().of(TransferJob.Phase.PLAN).get(Tally.Count.UNCHANGED).objects(), throttle));
         if (!request.isExport() && bucket.exists() && bucket.versioning() == Versioning.SUSPENDED
-                && freeJobs.dependsOn(request.bucket())) {
+                && shares.holdsFreedFiles(request.bucket())) {
             throw new TransferException.Refused(
                     "bucket " + request.bucket().localName() + " has the only copies of freed"
                             + " files, which new files of the same names would replace; turn its versioning on again");
@@ -70,37 +66,17 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
                 threads);
         Forecast forecast = new Forecast(tiering.governingPolicies(request.account(), request.bucket()), clock,
                 new ImportLocks(request, bucket.defaultRetention(), clock));
+        if (request.offload().isPresent() || request.putBackPath().isPresent()) {
+            return shareOpener.open(job, bucket, writer, forecast, throttle);
+        }
         return switch (request.route()) {
-            case Route.FromFolder(Folder folder) when request.offload().isPresent() ->
-                new FolderOffload(request, job.begun(), job.progress().of(TransferJob.Phase.PLAN),
-                        new FolderImport(request, openSource(request, folder), bucket, writer, forecast, throttle,
-                                tiering.offloadTargets()),
-                        bucket, forecast.policies(), tiering.offloadTargets(), selection, throttle);
-            case Route.FromFolder(Folder folder) ->
-                new FolderImport(request, openSource(request, folder), bucket, writer, forecast, throttle,
-                        tiering.directTargets());
-            case Route.ToFolder(Folder folder) when folder.isOnSmb() ->
-                new SmbPutBack(request, smb.open(request.bucket().namespace(), folder.path()), bucket, throttle,
-                        freeJobs.openLedger(request.bucket(), request.prefix(), folder.path()), clock);
+            case Route.FromFolder(Folder folder) -> new FolderImport(request, LocalTree.of(folder, sources), bucket,
+                    writer, forecast, throttle, tiering.directTargets());
             case Route.ToFolder(Folder folder) ->
-                new FolderExport(request, request.putBackPath().orElse(""), folder,
-                        request.putBackPath().isPresent() ? putBackDestinations() : destinations, bucket, throttle,
-                        levels.current(), clock, request.putBackPath()
-                                .map(_ -> freeJobs.openLedger(request.bucket(), request.prefix(), folder.path())));
+                new FolderExport(request, "", folder, destinations, bucket, throttle, levels.current());
             case Route.FromS3 s3 ->
                 new S3Import(request, new S3Source(s3, credentials, throttle), bucket, writer, forecast, throttle);
         };
-    }
-
-    private FileTree openSource(TransferRequest request, Folder folder) throws TransferException {
-        return folder.isOnSmb() ? smb.open(request.bucket().namespace(), folder.path()) : LocalTree.of(folder, sources);
-    }
-
-    /** Files may also return to any folder from which they may be removed. */
-    public AllowedFolders putBackDestinations() {
-        return new AllowedFolders(destinations.setting(), () -> Stream
-                .concat(destinations.roots().get().stream(), freeJobs.access().writable().roots().get().stream())
-                .toList(), destinations.own());
     }
 
     /** Returns the maximum number of items that a transfer handles concurrently. */
@@ -118,11 +94,9 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
     }
 
     Survey survey(Transfer transfer) throws TransferException, ObjectStoreException {
-        if (transfer instanceof FolderExport export) {
-            return new Survey(export.check(), export.freeBytes(), 0);
-        }
-        if (transfer instanceof SmbPutBack putBack) {
-            return new Survey(putBack.check(), putBack.freeBytes(), 0);
+        OptionalLong external = transfer.readExternalFreeBytes();
+        if (external.isPresent()) {
+            return new Survey(transfer.check(), external.getAsLong(), 0);
         }
         Tiering.Capacity capacity = tiering.capacity();
         long headroom = FreeSpace.headroom(capacity);

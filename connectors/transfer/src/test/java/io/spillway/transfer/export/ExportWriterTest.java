@@ -33,7 +33,6 @@ import io.spillway.transfer.folder.FileMetadata;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.Libc;
 import io.spillway.transfer.folder.LocalTree;
-import io.spillway.transfer.free.ShareLedger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,7 +44,7 @@ class ExportWriterTest {
     private Path root;
     @TempDir
     private Path elsewhere;
-    private Optional<PutBack> putBack = Optional.empty();
+    private Optional<Destination.Additions> putBack = Optional.empty();
 
     private FolderGuards.RootPolicy rootPolicy = FolderGuards.RootPolicy.KEEP;
 
@@ -181,8 +180,7 @@ class ExportWriterTest {
 
     @Test
     void aPutBackKeepsEvenAnOlderFileThatAppearsDuringABatch() throws Exception {
-        putBack = Optional.of(new PutBack(new ShareLedger(null, null, "", root.toString()),
-                new LocalTree(root, Set.of()), InstantSource.system()));
+        putBack = Optional.of(new Destination.Additions(new CreatedFolders(), InstantSource.system()));
         try (ExportWriter writer = open()) {
             write(writer, "a");
             Files.setLastModifiedTime(Files.writeString(root.resolve("a"), "theirs"), FileTime.fromMillis(0));

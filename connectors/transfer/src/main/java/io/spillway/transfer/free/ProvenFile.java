@@ -1,6 +1,0 @@
-package io.spillway.transfer.free;
-
-import io.spillway.cluster.api.transition.CopyProof;
-
-/** A file whose object a restore would bring back. The quarantine deletes no other. */
-public record ProvenFile(CheckedFile file, CopyProof proof) {}

@@ -1,8 +1,0 @@
-/**
- * Measures a share from its metadata alone. {@link io.spillway.transfer.survey.ShareSurvey} counts what
- * {@code ParallelWalk} finds. Nothing here opens a file or needs an appliance.
- */
-@NullMarked
-package io.spillway.transfer.survey;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,45 @@
+package io.spillway.share;
+
+import java.time.InstantSource;
+
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.share.free.FreeJobs;
+import io.spillway.share.offload.FolderOffload;
+import io.spillway.share.offload.Selection;
+import io.spillway.share.putback.PutBack;
+import io.spillway.share.server.Share;
+import io.spillway.share.server.ShareAccess;
+import io.spillway.transfer.TransferRequest;
+import io.spillway.transfer.TransferRequest.Route;
+import io.spillway.transfer.bucket.Bucket;
+import io.spillway.transfer.bucket.OffloadTargets;
+import io.spillway.transfer.folder.FolderImport;
+import io.spillway.transfer.job.ShareTransfers;
+import io.spillway.transfer.job.TransferJob;
+
+/** Opens the share of an offload or a put-back, and assembles that transfer. */
+public record ShareJobs(FreeJobs freeJobs, OffloadTargets targets, InstantSource clock) implements ShareTransfers {
+    @Override
+    public boolean holdsFreedFiles(ContainerName bucket) {
+        return freeJobs.dependsOn(bucket);
+    }
+
+    @Override
+    public Opener newOpener() {
+        var selection = new Selection();
+        return (job, bucket, writer, forecast, throttle) -> {
+            TransferRequest request = job.request();
+            ShareAccess access = freeJobs.access();
+            if (request.route() instanceof Route.ToFolder to) {
+                Share share = access.open(request.bucket().namespace(), to.folder(), access.putBackDestinations());
+                return new PutBack(job.id(), request, share, share.newWriter(bucket, request.source(), throttle, clock),
+                        bucket, freeJobs.openLedger(request.bucket(), request.prefix(), share.address()), throttle);
+            }
+            Share share = access.open(request.bucket().namespace(), ((Route.FromFolder) request.route()).folder(),
+                    access.readable());
+            return new FolderOffload(request, job.begun(), job.progress().of(TransferJob.Phase.PLAN), share,
+                    new FolderImport(request, share.tree(), bucket, writer, forecast, throttle, targets), bucket,
+                    forecast.policies(), targets, selection, throttle);
+        };
+    }
+}

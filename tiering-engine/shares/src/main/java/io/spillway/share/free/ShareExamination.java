@@ -1,0 +1,105 @@
+package io.spillway.share.free;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+import io.spillway.cluster.api.name.Shell;
+import io.spillway.cluster.api.verdict.ShareClaims;
+import io.spillway.share.server.Share;
+import io.spillway.share.server.ShareFolder;
+import io.spillway.share.survey.SurveyedTree;
+import io.spillway.transfer.Excludes;
+import io.spillway.transfer.ShareNames;
+import io.spillway.transfer.TransferException.Refused;
+import io.spillway.transfer.folder.FileAttributes;
+import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.folder.Posix;
+import io.spillway.transfer.folder.ReadEvidence;
+
+/** Gathers, during the walk of a plan, what speaks against freeing a share as a whole. */
+final class ShareExamination {
+    /** Other programs give these characters a meaning in patterns. */
+    private static final Pattern FOREIGN_SYNTAX = Pattern.compile("[\\[{\\\\|]|^!");
+
+    private final FreeRequest request;
+    private final Share share;
+    private final ReadEvidence reads;
+    private final ShareProbe probe = new ShareProbe();
+
+    /** Fails at once for a share that no accepted loss makes safe. */
+    ShareExamination(FreeRequest request, Share share, Instant now) throws IOException, Refused {
+        this.request = request;
+        this.share = share;
+        this.reads = new ReadEvidence(now);
+        if (Set.of("cifs", "smb3", "smbfs").contains(share.fileSystem()) && !request.listOnly()) {
+            String address = SurveyedTree.findSmbAddress(share.address());
+            throw new Refused("through an SMB mount, other users could read the quarantine, and owners and streams"
+                    + " would be lost. Remove the mount from spillway bucket source list, complete the copies with: "
+                    + Shell.command("spillway", "bucket", "offload", address, request.bucketAndPrefix())
+                    + " --credentials FILE, and then run: "
+                    + Shell.command("spillway", "bucket", "free-source", address, request.bucketAndPrefix()));
+        }
+    }
+
+    void add(List<CheckedFile> files) {
+        files.forEach(file -> reads.add(file.status()));
+        CheckedFile.stillSafe(files).forEach(file -> probe.sample(file.status(),
+                FileAttributes.storedIn(file.object()).orElse(FileAttributes.PLAIN).xattrs()));
+    }
+
+    /**
+     * Returns the findings that need no write to the share.
+     *
+     * @param excludes those of the whole walk
+     * @param selectsByReads whether the bucket's policy chooses files by their access times
+     * @throws Refused if a pattern is not understood
+     */
+    Doubts conclude(Excludes excludes, boolean selectsByReads) throws IOException, Refused {
+        List<String> unmatched = excludes.unmatchedPatterns();
+        Optional<String> foreign = unmatched.stream().filter(FOREIGN_SYNTAX.asPredicate()).findFirst();
+        if (foreign.isPresent()) {
+            throw new Refused("the exclude pattern " + Shell.quote(foreign.get()) + " is not understood. The wildcards"
+                    + " are *, ? and **, folders are separated by /, and case does not matter; give --exclude once for"
+                    + " each alternative");
+        }
+        Optional<String> noReads = share.isLocal()
+                ? SurveyedTree.of(FileNames.path(share.address()), List.of(), Set.of())
+                        .findDisabledAccessTimes()
+                : reads.findDoubt();
+        return Doubts.NONE.with(ShareClaims.EXCLUDES_MATCH, unmatched.stream().map(Shell::quote)
+                .reduce((some, next) -> some + ", " + next).map(patterns -> "nothing on the share matches --exclude "
+                        + patterns + ", so files that were meant to stay may go. Paths are relative to the share"))
+                .with(ShareClaims.READS_RECORDED, noReads.filter(_ -> selectsByReads))
+                .with(ShareClaims.ATTRIBUTES_VISIBLE, Optional
+                        .of("the service lacks CAP_SYS_ADMIN, so it cannot see extended attributes named trusted.*."
+                                + " They are lost with any file that has them")
+                        .filter(_ -> share.localPrivileges().filter(service -> !service.seesAllAttributes())
+                                .isPresent()));
+    }
+
+    /**
+     * Adds what a probe file shows. It leaves nothing on the share.
+     *
+     * @throws Refused if the share cannot have a private quarantine
+     */
+    Doubts probe(Doubts found, ShareFolder root) throws IOException, Refused {
+        boolean existed = root.has(ShareNames.QUARANTINE);
+        try (Quarantine quarantine = Quarantine.create(root)) {
+            List<String> lost = probe.findLosses(quarantine.folder());
+            return found.with(ShareClaims.ATTRIBUTES_RESTORABLE, Optional.of("a put-back could not restore "
+                    + String.join(", ", lost) + ", because the file system or its server does not let the service set"
+                    + " them").filter(_ -> !lost.isEmpty()));
+        } catch (IOException e) {
+            throw new Refused("the service cannot keep a private quarantine in " + request.folder().path() + " ("
+                    + Posix.reason(e) + "); it needs write access to the share, and a few KiB of free space");
+        } finally {
+            if (!existed) {
+                root.deleteIfEmpty(ShareNames.QUARANTINE);
+            }
+        }
+    }
+}
