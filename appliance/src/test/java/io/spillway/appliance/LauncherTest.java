@@ -3,6 +3,7 @@ package io.spillway.appliance;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -34,12 +35,17 @@ class LauncherTest {
             serve,  normal, 64, 8192, -XX:+UseSerialGC, Serial
             serve,  normal, 64, 8192, -XX:-UseSerialGC -XX:+UseParallelGC, Parallel
             status, normal, 64, 8192, '',               Serial
+            backup restore, normal, 2, 320, '',         Serial
+            backup export,  small,  2, 320, '',         Serial
+            bucket mount,   normal, 2, 320, '',         Serial
+            node init,      normal, 2, 320, '',         Serial
             """)
     void theCollectorSuitsTheMachine(String command, String profile, String cores, String heap, String options,
             String collector, @TempDir Path home) throws Exception {
         Path launcher = Files.copy(Path.of("..", "spillway"), home.resolve("spillway"));
         Path runtime = Files.createSymbolicLink(home.resolve("runtime"), Path.of(System.getProperty("java.home")));
-        var builder = new ProcessBuilder("bash", launcher.toString(), command).redirectErrorStream(true);
+        var builder = new ProcessBuilder("bash", launcher.toString()).redirectErrorStream(true);
+        builder.command().addAll(List.of(command.split(" ")));
         // nproc prints OMP_NUM_THREADS if it is set.
         builder.environment().putAll(Map.of("SPILLWAY_PROFILE", profile, "SPILLWAY_HEAP", heap, "OMP_NUM_THREADS",
                 cores, "SPILLWAY_JAVA_OPTS", options + " -Xlog:gc -version"));
