@@ -11,12 +11,15 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.RunningAppliance;
+import io.spillway.system.command.CommandProcess;
+import io.spillway.transfer.ShareNames;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -129,9 +132,74 @@ class ShareFileSystemsIT {
         }
     }
 
+    @Test
+    void aFullShareNeedsRoomOrGivesUpTheGracePeriodOfItsLargestFiles() throws Exception {
+        try (var _ = mount(share, "tmpfs -o size=1m")) {
+            Path large = oldFile(share, "team/large", 300_000);
+            Path small = oldFile(share, "team/small", 1000);
+            offloadAndAllowFreeing();
+            sh(share, "cat /dev/zero > filler || true");
+            List<Object> free = List.of("bucket", "free-source", share, "archive", "--idle", "0s", "--accept",
+                    "hidden-attributes", "--yes", "--wait");
+
+            CommandProcess refused = operator.run(free.toArray());
+            assertThat(refused.code()).isOne();
+            assertThat(refused.out() + refused.err()).containsIgnoringWhitespaces("make 76 KiB of room")
+                    .containsIgnoringWhitespaces("--accept grace-period");
+            assertThat(large).exists();
+
+            JsonNode job = operator.ask(Stream.concat(free.stream(), Stream.of("--accept", "grace-period")).toArray());
+            assertThat(job.at("/deleted/bytes").asLong()).isEqualTo(300_000);
+            assertThat(job.at("/quarantined/bytes").asLong()).isEqualTo(1000);
+            assertThat(share.resolve("team/" + ShareNames.NOTE)).content().contains("- large", "- small");
+
+            Files.delete(share.resolve("filler"));
+            operator.ask("bucket", "put-back", "archive", share, "--wait");
+            assertThat(large).hasBinaryContent(Operator.bytes("team/large", 300_000));
+            assertThat(small).exists();
+        }
+    }
+
+    @Test
+    void aSecondPutBackGivesAFileTheOwnerThatTheFirstCouldNot() throws Exception {
+        try (var _ = mount(share, "tmpfs")) {
+            Path file = oldFile(share, "file", 1000);
+            sh(share, "chown 61001:61001 file; chmod 640 file");
+            free(offloadAndAllowFreeing(), "0s");
+            // The file is back as a service without privileges would have left it.
+            Files.setAttribute(oldFile(share, "file", 1000), "unix:mode", 0600);
+
+            operator.ask("bucket", "put-back", "archive", share, "--wait");
+
+            assertThat(sh(share, "stat -c '%u %g %a' " + file)).isEqualTo("61001 61001 640\n");
+        }
+    }
+
+    @Test
+    void aChangedFileThatOnlyTheOffloadHasReadIsStillDue() throws Exception {
+        try (var _ = mountRamfs(share)) {
+            operator.apply("archive", "{ name: old, when: object.idle > days(730), then: { tier: cold } }");
+            oldFile(share, "copied", 1000);
+            oldFile(share, "used", 1000);
+            operator.ask("bucket", "offload", share, "archive", "--wait", "--yes");
+            // A file server records the offload's own reads.
+            sh(share, "chmod 600 copied used; touch -a copied; touch -a -d '1 hour' used");
+
+            JsonNode again = operator.ask("bucket", "offload", share, "archive", "--wait", "--yes");
+
+            assertThat(Operator.objects(again, "/selection/due")).isOne();
+            assertThat(Operator.objects(again, "/progress/copied")).isOne();
+        }
+    }
+
     private AutoCloseable mountRamfs(Path mountPoint) throws IOException, InterruptedException {
-        String refusal = sh(Files.createDirectories(mountPoint), "mount -t ramfs ramfs '" + mountPoint + "' || true");
-        assumeTrue(refusal.isEmpty(), "not run: a ramfs cannot be mounted here: " + refusal);
+        return mount(mountPoint, "ramfs");
+    }
+
+    private AutoCloseable mount(Path mountPoint, String type) throws IOException, InterruptedException {
+        String refusal = sh(Files.createDirectories(mountPoint),
+                "mount -t " + type + " none '" + mountPoint + "' || true");
+        assumeTrue(refusal.isEmpty(), "not run: no file system can be mounted here: " + refusal);
         return () -> sh(folder, "umount --lazy '" + mountPoint + "'");
     }
 

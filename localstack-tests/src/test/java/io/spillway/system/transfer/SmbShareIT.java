@@ -306,6 +306,22 @@ class SmbShareIT {
     }
 
     @Test
+    void aSecondPutBackGivesAFileTheOwnerThatTheFirstCouldNot() throws Exception {
+        useShare(Kind.WINDOWS, "repair");
+        Path file = oldFile(folder, "plain", 100);
+        sh(folder, "chown -R 61001:61001 .; chmod -R g+w .");
+        offload();
+        free("0s");
+        // The file is back as an account without privileges would have left it.
+        oldFile(folder, "plain", 100);
+
+        assertThat(operator.findings(operator.ask(putBack()))).isEmpty();
+
+        assertThat(Files.getAttribute(file, "unix:uid")).isEqualTo(Samba.ALICE);
+        assertThat(operator.ask("bucket", "ledger", "list", name).toString()).doesNotContain("plain");
+    }
+
+    @Test
     void aFileWhoseStreamsDoNotFitItsObjectIsReportedAndStays() throws Exception {
         useShare(Kind.DEPOT, "fork");
         oldFile(folder, "plain", 100);

@@ -2,8 +2,10 @@ package io.spillway.share;
 
 import java.time.InstantSource;
 
+import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.share.free.FreeJobs;
+import io.spillway.share.free.MountTakeover;
 import io.spillway.share.offload.FolderOffload;
 import io.spillway.share.offload.Selection;
 import io.spillway.share.putback.PutBack;
@@ -25,6 +27,12 @@ public record ShareJobs(FreeJobs freeJobs, OffloadTargets targets, InstantSource
     }
 
     @Override
+    public boolean takesOver(TransferRequest request, TransferRequest earlier) {
+        return request.bucket().equals(earlier.bucket()) && request.prefix().equals(earlier.prefix())
+                && MountTakeover.isMountOf(earlier.source(), request.source());
+    }
+
+    @Override
     public Opener newOpener() {
         var selection = new Selection();
         return (job, bucket, writer, forecast, throttle) -> {
@@ -34,6 +42,10 @@ public record ShareJobs(FreeJobs freeJobs, OffloadTargets targets, InstantSource
                 Share share = access.open(request.bucket().namespace(), to.folder(), access.putBackDestinations());
                 return new PutBack(job.id(), request, share, share.newWriter(bucket, request.source(), throttle, clock),
                         bucket, freeJobs.openLedger(request.bucket(), request.prefix(), share.address()), throttle);
+            }
+            if (job.state() == JobState.RUNNING) {
+                MountTakeover.takeOver(freeJobs.openLedger(request.bucket(), request.prefix(), request.source()),
+                        throttle);
             }
             Share share = access.open(request.bucket().namespace(), ((Route.FromFolder) request.route()).folder(),
                     access.readable());

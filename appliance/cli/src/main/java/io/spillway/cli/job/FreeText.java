@@ -75,6 +75,9 @@ public final class FreeText {
                             .formatted(count(job.quarantined()), job.graceEnd().truncatedTo(ChronoUnit.SECONDS))))
                     .append("  spillway job cancel ").append(job.id()).append('\n');
         }
+        if (!job.ended() && job.deleted().files() > 0) {
+            text.append("Deleted ").append(count(job.deleted())).append(" so far.\n");
+        }
         if (job.returned().files() > 0) {
             text.append("Put back ").append(count(job.returned())).append(" from the quarantine.\n");
         }

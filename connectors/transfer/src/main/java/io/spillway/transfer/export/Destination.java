@@ -102,8 +102,12 @@ final class Destination {
                 "the folder " + FileNames.text(root) + " fails: " + Posix.reason(cause));
     }
 
-    String fileSystem() {
-        return fileSystem;
+    boolean isSmbMount() {
+        return fileSystem.equals("cifs") || fileSystem.startsWith("smb");
+    }
+
+    boolean isNfsMount() {
+        return fileSystem.startsWith("nfs");
     }
 
     Path root() {
@@ -124,7 +128,9 @@ final class Destination {
      */
     String temporaryName(Path path) {
         String owner = additions.isPresent() ? "/" + source : "";
-        return ".spillway-" + UUID.nameUUIDFromBytes((FileNames.name(path) + owner).getBytes(StandardCharsets.UTF_8));
+        // Samba hides a name with a leading dot, and the flag can survive the rename.
+        return (isSmbMount() ? ShareNames.DRAFT_PREFIX : ".spillway-")
+                + UUID.nameUUIDFromBytes((FileNames.name(path) + owner).getBytes(StandardCharsets.UTF_8));
     }
 
     FolderGuards guards() {

@@ -31,8 +31,6 @@ import io.spillway.transfer.folder.Xattrs;
 final class ExportedAttributes {
     private static final int PERMISSION_BITS = 0777;
     private static final int READ_BY_OTHERS = 04;
-    /** Writing a descriptor under this name also sets its owner, which needs a privilege on the server. */
-    private static final String SMB_WITH_OWNER = "system.cifs_ntsd";
 
     private final FileMetadata metadata;
     private final int type;
@@ -194,7 +192,8 @@ final class ExportedAttributes {
 
     private boolean trySetAcls(Path file) {
         return acls.entrySet().stream()
-                .allMatch(acl -> (acl.getKey().equals(FileAcls.SMB) && trySet(file, SMB_WITH_OWNER, acl.getValue()))
+                .allMatch(acl -> (acl.getKey().equals(FileAcls.SMB)
+                        && trySet(file, FileAcls.SMB_WITH_OWNER, acl.getValue()))
                         || trySet(file, acl.getKey(), acl.getValue()));
     }
 

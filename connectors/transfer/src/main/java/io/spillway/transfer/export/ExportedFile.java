@@ -198,7 +198,8 @@ public final class ExportedFile {
             throws IOException, ObjectStoreException {
         ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(content.stat().size(), 1, ObjectContent.PREFERRED_BUFFER));
         // A user of the folder could put another file under this name, which must not get the attributes.
-        int descriptor = Posix.createPrivate(temporary);
+        // An NFS client that holds a delegation sets times only in its cache. A direct open asks for no delegation.
+        int descriptor = Posix.createPrivate(temporary, /* direct= */ destination.isNfsMount());
         try (Closeable _ = () -> Posix.close(descriptor, temporary);
                 FileChannel file = FileChannel.open(Posix.handle(descriptor), StandardOpenOption.WRITE)) {
             Writeback writeback = new Writeback(file, attributes.isSparse());
@@ -207,8 +208,12 @@ public final class ExportedFile {
                 writeback.write(buffer);
             }
             writeback.endWithHole();
+            // A flush can make an SMB server reset the modification time. Its other changes need no flush.
+            if (sync && destination.isSmbMount()) {
+                writeback.finish();
+            }
             boolean owned = setAttributes(Posix.handle(descriptor), /* isNew= */ true);
-            if (sync) {
+            if (sync && !destination.isSmbMount()) {
                 writeback.finish();
             }
             return owned;

@@ -19,6 +19,8 @@ public final class FileAcls {
     public static final String POSIX_DEFAULT = "system.posix_acl_default";
     public static final String NFS4 = "system.nfs4_acl";
     public static final String SMB = "system.cifs_acl";
+    /** Since Linux 6.15, only this name reads the owner too. Writing under it needs a privilege on the server. */
+    public static final String SMB_WITH_OWNER = "system.cifs_ntsd";
     public static final String POSIX = "system.posix_acl_access";
     /** An NFSv4 ACL can only be replaced, not removed. This one is {@code A::OWNER@:rwaxtTcCy}. */
     public static final String NFS4_OWNER_ONLY = "AAAAAQAAAAAAAAAAABYBpwAAAAZPV05FUkAAAA==";
@@ -33,9 +35,6 @@ public final class FileAcls {
     private static final int OWNING_GROUP = 4;
     private static final int NAMED_GROUP = 8;
     private static final int OWNER_ONLY = ~077;
-    private static final int SMB_HEADER_BYTES = 20;
-    private static final short SMB_PROTECTED_DACL = (short) 0x9004;
-    private static final int SMB_FULL_CONTROL = 0x1f01ff;
 
     private FileAcls() {}
 
@@ -118,21 +117,11 @@ public final class FileAcls {
      * Builds a security descriptor that inherits nothing, and admits only the owner of the given one (MS-DTYP 2.4.6).
      */
     public static String toSmbOwnerOnly(String descriptor) throws IOException {
-        ByteBuffer given = decode(descriptor).order(ByteOrder.LITTLE_ENDIAN);
-        int start = given.limit() < SMB_HEADER_BYTES ? 0 : given.getInt(4);
-        int length = start < SMB_HEADER_BYTES || start > given.limit() - 8 ? 0 : 8 + 4 * (given.get(start + 1) & 0xff);
-        if (length == 0 || start + length > given.limit()) {
+        String owner = SecurityDescriptor.parse(descriptor).owner();
+        if (owner.isEmpty()) {
             throw new IOException("its ACL cannot be narrowed, because the SMB server names no owner");
         }
-        ByteBuffer narrow = ByteBuffer.allocate(SMB_HEADER_BYTES + 16 + length).order(ByteOrder.LITTLE_ENDIAN);
-        // The header has no owner, group or audit entries. The list's header and its one entry follow.
-        narrow.putShort((short) 1).putShort(SMB_PROTECTED_DACL).putInt(0).putInt(0).putInt(0).putInt(SMB_HEADER_BYTES);
-        narrow.putShort((short) 2).putShort((short) (16 + length)).putInt(1);
-        narrow.putShort((short) 0).putShort((short) (8 + length)).putInt(SMB_FULL_CONTROL)
-                .put(given.slice(start, length));
-        byte[] bytes = new byte[narrow.capacity()];
-        narrow.get(0, bytes);
-        return Base64.getEncoder().encodeToString(bytes);
+        return SecurityDescriptor.privateFileOf(owner).toBase64();
     }
 
     private static int pad(int length) {

@@ -116,6 +116,8 @@ public record FileAttributes(Map<String, String> fields, Map<String, String> xat
                 fields.put(pair[0], pair[1]);
             }
         }
+        // Format 26 stored the descriptor in the server's layout.
+        xattrs.computeIfPresent(FileAcls.SMB, (_, descriptor) -> SecurityDescriptor.normalize(descriptor));
         return new FileAttributes(fields, xattrs);
     }
 

@@ -47,6 +47,10 @@ public record FileStatus(int mode, int uid, int gid, long size, Instant modified
         return ((FileTime) get(all, name)).toInstant();
     }
 
+    public FileStatus withAccessTime(Instant time) {
+        return new FileStatus(mode, uid, gid, size, modified, time, changed, links, device, inode);
+    }
+
     public int type() {
         return mode & TYPE;
     }

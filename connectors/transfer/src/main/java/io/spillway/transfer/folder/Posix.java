@@ -46,6 +46,7 @@ public final class Posix {
     private static final int STATX_BLOCKS = 0x400;
     private static final int STATX_BLOCKS_OFFSET = 48;
     private static final int STATX_BYTES = 256;
+    private static final int O_DIRECT = System.getProperty("os.arch").equals("aarch64") ? 0x10000 : 0x4000;
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
     /** Including the terminating zero. */
     public static final int PATH_MAX = 4096;
@@ -154,11 +155,12 @@ public final class Posix {
     }
 
     /** Creates a file that only its owner can open, and returns its descriptor. */
-    public static int createPrivate(Path file) throws IOException {
+    public static int createPrivate(Path file, boolean direct) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment name = string(arena, FileNames.bytes(file));
             return (int) call(arena, file,
-                    state -> (int) CREATE.invokeExact(state, name, O_CREAT | O_EXCL | O_CLOEXEC, 0600));
+                    state -> (int) CREATE.invokeExact(state, name,
+                            O_CREAT | O_EXCL | O_CLOEXEC | (direct ? O_DIRECT : 0), 0600));
         }
     }
 

@@ -66,7 +66,7 @@ public final class Xattrs {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment file = Libc.string(arena, FileNames.bytes(path));
             // The SMB client does not list the security descriptor.
-            List<String> names = new ArrayList<>(mayBeSmb ? List.of(FileAcls.SMB) : List.of());
+            List<String> names = new ArrayList<>(mayBeSmb ? List.of(FileAcls.SMB_WITH_OWNER) : List.of());
             read(arena, (state, into) -> (long) functions.list.invokeExact(state, file, into, into.byteSize()))
                     .filter(list -> list.length > 0)
                     .ifPresent(list -> names.addAll(List.of(FileNames.escape(list).split("\0"))));
@@ -77,6 +77,8 @@ public final class Xattrs {
                 read(arena, (state, into) -> (long) functions.get.invokeExact(state, file, key, into, into.byteSize()))
                         .ifPresent(value -> all.put(name, Base64.getEncoder().encodeToString(value)));
             }
+            Optional.ofNullable(all.remove(FileAcls.SMB_WITH_OWNER))
+                    .ifPresent(descriptor -> all.put(FileAcls.SMB, SecurityDescriptor.normalize(descriptor)));
             return all;
         }
     }
@@ -101,7 +103,10 @@ public final class Xattrs {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment file = Libc.string(arena, FileNames.bytes(path));
             MemorySegment key = Libc.string(arena, FileNames.unescape(name));
-            MemorySegment bytes = arena.allocateFrom(JAVA_BYTE, Base64.getDecoder().decode(value));
+            MemorySegment bytes = arena.allocateFrom(JAVA_BYTE,
+                    name.equals(FileAcls.SMB) || name.equals(FileAcls.SMB_WITH_OWNER)
+                            ? SecurityDescriptor.parse(value).toRequest()
+                            : Base64.getDecoder().decode(value));
             Libc.call(arena, path,
                     state -> (int) functions.set.invokeExact(state, file, key, bytes, bytes.byteSize(), 0));
         }

@@ -90,7 +90,8 @@ public final class OffloadedShares {
         }
         for (OffloadedShare other : list()) {
             TransferRequest known = other.last().request();
-            if (mayCollide(known, request) || mayCollide(request, known)) {
+            if ((mayCollide(known, request) || mayCollide(request, known))
+                    && !transfers.shares().takesOver(request, known)) {
                 throw new JobRefusedException(known.destination() + " holds the files of " + known.source()
                         + ", which this job could replace; choose another prefix, neither inside nor above that"
                         + " one, or another bucket. If this is the same share at a new path, first run: spillway"
@@ -129,7 +130,13 @@ public final class OffloadedShares {
         Optional<OffloadedShare> known = rows.find(id);
         Optional<Duration> every = known.flatMap(OffloadedShare::every);
         if (starts) {
-            rows.put(id, new OffloadedShare(job, job.request().offload().orElseThrow().every().or(() -> every)));
+            Optional<OffloadedShare> former = list().stream()
+                    .filter(share -> transfers.shares().takesOver(job.request(), share.last().request())).findAny();
+            rows.put(id, new OffloadedShare(job, job.request().offload().orElseThrow().every().or(() -> every)
+                    .or(() -> former.flatMap(OffloadedShare::every))));
+            if (former.isPresent()) {
+                remove(former.get().id());
+            }
         } else if (known.filter(share -> share.last().id().equals(job.id())).isPresent()) {
             rows.put(id, new OffloadedShare(job, every));
         }

@@ -5,6 +5,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.line.pace.Throttle;
 import io.spillway.transfer.Transfer;
 import io.spillway.transfer.TransferException;
+import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.bucket.Bucket;
 import io.spillway.transfer.bucket.BucketWriter;
 import io.spillway.transfer.bucket.Forecast;
@@ -13,6 +14,9 @@ import io.spillway.transfer.bucket.Forecast;
 public interface ShareTransfers {
     /** Returns whether files were or are being removed from a share because this bucket holds them. */
     boolean holdsFreedFiles(ContainerName bucket);
+
+    /** Returns whether a request names the share of an earlier one by another address, and takes its place. */
+    boolean takesOver(TransferRequest request, TransferRequest earlier);
 
     /** Returns an opener for all attempts of one run of a job. */
     Opener newOpener();

@@ -76,7 +76,7 @@ class FileAttributesTest {
 
         assertThat(HexFormat.of().formatHex(Base64.getDecoder().decode(FileAcls.toSmbOwnerOnly(open))))
                 .isEqualTo("01000490" + "00".repeat(12) + "14000000" + "02001c0001000000" + "00001400ff011f00" + owner);
-        assertThatThrownBy(() -> FileAcls.toSmbOwnerOnly(open.substring(0, 40))).hasMessageContaining("no owner");
+        assertThatThrownBy(() -> FileAcls.toSmbOwnerOnly(open.substring(0, 40))).hasMessageContaining("malformed");
     }
 
     @Test

@@ -26,6 +26,7 @@ import io.spillway.cluster.api.verdict.Check;
 import io.spillway.cluster.api.verdict.Result;
 import io.spillway.cluster.api.verdict.ShareClaims;
 import io.spillway.share.free.FreeProgress.Phase;
+import io.spillway.share.server.MountTable;
 import io.spillway.share.server.ShareAccess;
 import io.spillway.transfer.Tally.Amount;
 import io.spillway.transfer.TransferRequest.Folder;
@@ -64,7 +65,7 @@ public final class FreeJobs extends JobRunner<FreeJob> {
     }
 
     public ShareLedger openLedger(ContainerName bucket, String prefix, String address) {
-        return new ShareLedger(this, bucket, prefix, address);
+        return new ShareLedger(this, bucket, prefix, address, MountTable.read().findSmbAddress(address));
     }
 
     public ShareAccess access() {

@@ -45,7 +45,9 @@ public record FreeProgress(Phase phase, String cursor, FreeTally tally, Map<Tota
         /** The files in the quarantine that the plan found of jobs that have ended or are unknown. */
         LEFT_OVER,
         /** The names in the list of safe files, and the bytes of that list. */
-        LISTED
+        LISTED,
+        /** The bytes that the notes and the quarantine need on the share. From format level 27. */
+        ROOM
     }
 
     public Amount get(Total total) {

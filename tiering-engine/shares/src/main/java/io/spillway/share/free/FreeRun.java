@@ -24,6 +24,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
 import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.verdict.ShareClaims;
 import io.spillway.share.free.FreeProgress.Phase;
 import io.spillway.share.free.FreeProgress.Total;
 import io.spillway.share.server.Share;
@@ -41,48 +42,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Takes a job through one {@linkplain Phase phase}. Any part of a phase may be repeated after a crash. */
-final class FreeRun {
-    private static final Logger LOG = LoggerFactory.getLogger(FreeRun.class);
-    /** Clients of a file server cache their writes, and an editor may hold a file open for a working day. */
-    private static final Duration MIN_REMOTE_GRACE = Duration.ofDays(1);
+final class FreeRun extends FreePass {
     private static final Duration GRACE_POLL = Duration.ofSeconds(1);
 
-    private final JobRun<FreeJob> run;
-    private final FreeJobs jobs;
-    private final InstantSource clock;
-    private final String id;
-    private final FreeRequest request;
-    private final RequestContext owner;
-    private final ShareLedger ledger;
-
     FreeRun(JobRun<FreeJob> run, FreeJobs jobs, InstantSource clock) {
-        this.run = run;
-        this.jobs = jobs;
-        this.clock = clock;
-        this.id = run.job().id();
-        this.request = run.job().request();
-        this.ledger = jobs.openLedger(request.bucket(), request.prefix(), request.folder().path());
-        this.owner = new RequestContext(
-                new AccountPrincipal(request.account(), ObjectImports.ACCESS_KEY, KeyRights.ALL), id, Instant.MAX);
-    }
-
-    private FreeProgress progress() {
-        return run.job().progress();
-    }
-
-    private void save(FreeProgress progress) throws ObjectStoreException {
-        run.checkpoint(job -> job.with(progress));
-        run.clearWait(true);
+        super(run, jobs, clock);
     }
 
     private boolean onlyReads() {
         return run.state() == JobState.PLANNING || request.listOnly();
-    }
-
-    /** Fails if the job was stopped, its grant was withdrawn or its share is not mounted. */
-    private void requireReachable(Share share) throws TransferException {
-        run.throttle().throwIfStopped();
-        share.tree().requireReachable();
     }
 
     private Share openShare() throws TransferException {
@@ -92,6 +60,17 @@ final class FreeRun {
     }
 
     void advance() throws TransferException, ObjectStoreException, InterruptedException {
+        if (run.state() == JobState.RUNNING && !request.listOnly() && ledger.alias().isPresent()) {
+            // An earlier release has started this job.
+            run.checkpoint(job -> job.withState(JobState.CANCELLING));
+            return;
+        }
+        if (run.state() == JobState.CANCELLING && progress().phase() == Phase.PLAN) {
+            // Nothing is in the quarantine, which the share may have refused.
+            recordFreed();
+            finish(JobState.CANCELLED);
+            return;
+        }
         if (run.state() == JobState.RUNNING && progress().phase() == Phase.GRACE
                 && clock.instant().isBefore(progress().graceEnd().orElseThrow())) {
             run.throttle().sleep(GRACE_POLL);
@@ -108,11 +87,14 @@ final class FreeRun {
     private void advance(Share share, ShareFolder root)
             throws IOException, TransferException, ObjectStoreException, InterruptedException {
         if (run.state() == JobState.PLANNING) {
-            plan(share, root);
+            new FreePlan(run, jobs, clock).plan(share, root);
         } else if (request.listOnly()) {
-            list(share, root);
+            new FreePlan(run, jobs, clock).list(share, root);
         } else {
-            if (progress().phase() != Phase.PLAN && run.state() == JobState.RUNNING) {
+            if (progress().phase() == Phase.PLAN) {
+                recordShare();
+                makeRoom(share, root);
+            } else if (run.state() == JobState.RUNNING) {
                 // The job may have started before the upgrade.
                 migrate();
             }
@@ -151,11 +133,10 @@ final class FreeRun {
                         checkAndDelete(share, own);
                     }
                     recount(Total.DELETED, own);
-                    jobs.freed().add(id, request.bucket(), request.folder().path(),
-                            minus(progress().get(Total.DELETED), progress().get(Total.HOLES)));
                     save(progress().begin(Phase.RETURN));
                 }
                 case RETURN -> {
+                    recordFreed();
                     save(returnFiles(share, quarantine, id, progress()));
                     recount(Total.RETURNED, own);
                     finish(cancelled ? JobState.CANCELLED : JobState.DONE);
@@ -167,16 +148,17 @@ final class FreeRun {
         }
     }
 
+    private void recordFreed() throws ObjectStoreException {
+        jobs.freed().add(id, request.bucket(), request.folder().path(),
+                minus(progress().get(Total.DELETED), progress().get(Total.HOLES)));
+    }
+
     private void migrate() throws IOException, ObjectStoreException {
         try {
             LedgerMigration.migrate(ledger, LedgerMigration.Prefix.CONFIRMED, run.throttle());
         } catch (ObjectStoreException.NoSuchContainer _) {
             // The bucket was deleted during the job, so every file stays or returns.
         }
-    }
-
-    private Amount count(ShareFolder folder) throws IOException {
-        return FileWindows.ofQuarantine(folder, "", run.throttle()).count();
     }
 
     /** Attributes to a total what has left the quarantine uncounted, as happens between a checkpoint and a crash. */
@@ -191,147 +173,7 @@ final class FreeRun {
                 : new Amount(all.objects() - part.objects(), Math.max(0, all.bytes() - part.bytes()));
     }
 
-    /** A file that could not return is hidden from its owner, so the job fails, which raises an alarm. */
-    private void finish(JobState state) throws ObjectStoreException {
-        long stranded = progress().tally().get(Outcome.STRANDED).objects();
-        run.checkpoint(job -> stranded == 0
-                ? job.withState(state)
-                : job.withState(JobState.FAILED, Optional.of(Plural.count(stranded, "file") + " could not return from "
-                        + request.folder().path() + "/" + ShareNames.QUARANTINE + ", and must be moved out by hand")));
-    }
-
-    private SafetyCheck newCheck(Share share, ShareFolder tree) {
-        return new SafetyCheck(run.job(), share, tree, jobs.reads, jobs.offsite.apply(request.bucket()), clock,
-                run.throttle(), new Documents(share), new CaseTwins(share.tree()));
-    }
-
-    private Excludes excludes() {
-        return new Excludes(request.excludes()).excludingSnapshotFolders().ignoringCase();
-    }
-
-    private FileWindows walk(Share share, Excludes excludes) throws IOException {
-        return FileWindows.ofShare(share.tree(), progress().cursor(), excludes,
-                run.throttle());
-    }
-
-    /** Returns the checkpoint behind a window. An unmounted share ends the attempt, instead of failing each file. */
-    private FreeProgress progressAfter(Share share, List<CheckedFile> window, List<CheckedFile> counted)
-            throws TransferException {
-        requireReachable(share);
-        counted.stream().map(CheckedFile::result)
-                .filter(file -> Set.of(Outcome.DAMAGED, Outcome.FAILED, Outcome.STRANDED).contains(file.outcome()))
-                .forEach(file -> LOG.warn("Job {} keeps {} ({}): {}", id, Shell.quote(file.name()), file.outcome(),
-                        file.detail()));
-        return progress().advanceTo(window.getLast().name(), counted);
-    }
-
-    private void plan(Share share, ShareFolder root) throws IOException, TransferException, ObjectStoreException {
-        if (root.tree().isEmpty("")) {
-            throw new Refused(request.folder().path() + " is empty; "
-                    + (share.isOnSmb() ? "check the address" : "mount the share"));
-        }
-        if (!share.showsOpenFiles() && !request.listOnly() && request.grace().compareTo(MIN_REMOTE_GRACE) < 0) {
-            throw new Refused("files on " + share.fileSystem()
-                    + " may be open on other machines, so --grace must be at least 1d");
-        }
-        // The findings need the whole walk, so an interrupted plan starts again.
-        save(FreeProgress.NONE);
-        var examination = new ShareExamination(request, share, clock.instant());
-        Excludes excludes = excludes();
-        SafetyCheck check = newCheck(share, root);
-        FileWindows windows = walk(share, excludes);
-        for (List<CheckedFile> files = windows.next(); !files.isEmpty(); files = windows.next()) {
-            check.checkMetadata(files);
-            examination.add(files);
-            save(progressAfter(share, files, files));
-        }
-        requireReachable(share);
-        Doubts doubts = examination.conclude(excludes, jobs.offsite.apply(request.bucket()).selectsByReads());
-        List<String> notices = describePlan(share);
-        if (request.listOnly()) {
-            doubts.findings().values().stream().filter(finding -> !finding.isEmpty())
-                    .forEach(finding -> notices
-                            .add("Before you delete files, note that " + finding.replaceFirst("\\.?$", ".")));
-        } else if (jobs.access().mayWrite(request.folder())) {
-            doubts = examination.probe(doubts, root);
-        }
-        FreeProgress planned = progress().with(Total.PLANNED, progress().tally().get(Outcome.SAFE))
-                .with(Total.LEFT_OVER, request.listOnly() ? Amount.NONE : countLeftovers(root)).withNotices(notices)
-                .withDoubts(doubts);
-        run.checkpoint(job -> job.with(planned).withState(JobState.READY));
-    }
-
-    private List<String> describePlan(Share share) throws ObjectStoreException {
-        List<String> notices = new ArrayList<>();
-        if (share.isOnSmb()) {
-            notices.add(
-                    "Files that an SMB client has open stay. Programs on the server itself and NFS clients cannot be"
-                            + " seen; a file that they write during the grace period returns to its folder. The server's"
-                            + " snapshots and recycle bin hold the space until they expire.");
-        } else if (!share.isLocal()) {
-            notices.add("On " + share.fileSystem() + ", open files cannot be seen. A file that is written during the"
-                    + " grace period returns to its folder. The server's snapshots hold the space until they expire.");
-        }
-        if (ledger.isKept()) {
-            notices.add(
-                    "Without a receipt, or a recovery test of this bucket within a week, the job first runs that test.");
-        }
-        if (jobs.store.versioning(owner, request.bucket()) != Versioning.ENABLED) {
-            notices.add((request.listOnly()
-                    ? "Before you delete files, turn on versioning"
-                    : "Versioning will be turned on") + " in bucket " + request.bucket().localName()
-                    + ", so that a new file"
-                    + " of the same name cannot replace the only copy of a freed one. Deleted and expired objects then"
-                    + " stay as old versions, and are billed, until a rule expires those too."
-                    + (ledger.isKept() ? " It cannot be suspended again." : ""));
-        }
-        jobs.offsite.apply(request.bucket()).listExpiryRules().stream().findFirst().ifPresent(rule -> notices.add(
-                "Rules such as " + rule + " delete objects. Files that are due within "
-                        + SafetyCheck.EXPIRY_HORIZON.toDays()
-                        + " days stay on the share; later, " + (ledger.isKept()
-                                ? "no rule deletes the only copy of a freed file until you run spillway bucket ledger allow-deletion."
-                                : "a rule may delete the only copy of a freed file.")));
-        return notices;
-    }
-
-    private List<String> findAbandonedJobs(Quarantine quarantine) throws IOException {
-        return quarantine.listJobs().stream().filter(job -> !jobs.isOpen(job)).toList();
-    }
-
-    private Amount countLeftovers(ShareFolder root) throws IOException {
-        Amount all = Amount.NONE;
-        try (Quarantine quarantine = Quarantine.find(root).orElse(null)) {
-            if (quarantine != null) {
-                for (String job : findAbandonedJobs(quarantine)) {
-                    try (ShareFolder folder = quarantine.openJob(job)) {
-                        all = all.plus(count(folder));
-                    }
-                }
-            }
-        }
-        return all;
-    }
-
-    private void list(Share share, ShareFolder root)
-            throws IOException, TransferException, ObjectStoreException, InterruptedException {
-        // A new leader lacks the list of the former one, and starts again.
-        if (progress().phase() == Phase.PLAN || !jobs.lists().has(id, progress().get(Total.LISTED).bytes())) {
-            save(progress().begin(Phase.VERIFY).with(Total.LISTED, Amount.NONE));
-        }
-        SafetyCheck check = newCheck(share, root);
-        FileWindows windows = walk(share, excludes());
-        for (List<CheckedFile> files = windows.next(); !files.isEmpty(); files = windows.next()) {
-            check.checkAll(files);
-            save(progressAfter(share, files, files).plus(Total.LISTED,
-                    jobs.lists().write(id, progress().get(Total.LISTED).bytes(), CheckedFile.stillSafe(files))));
-        }
-        requireReachable(share);
-        finish(JobState.DONE);
-    }
-
-    /** Nothing says why the files of an unknown job were safe, so they return, and are checked like all others. */
-    private void prepare(Share share, Quarantine quarantine)
-            throws IOException, TransferException, ObjectStoreException {
+    private void recordShare() throws IOException, ObjectStoreException {
         enableVersioning();
         migrate();
         if (ledger.isKept() && ledger.listOverlappingShares().stream()
@@ -339,6 +181,58 @@ final class FreeRun {
             jobs.ledger.addShare(request.bucket(), new Ledger.Share(ledger.address(), ledger.prefix(), 0));
         }
         jobs.freed().register(request.bucket(), request.folder().path());
+    }
+
+    /** Deletes verified files without a grace period until the notes and the quarantine fit, if that was accepted. */
+    private void makeRoom(Share share, ShareFolder root)
+            throws IOException, TransferException, ObjectStoreException, InterruptedException {
+        long needed = progress().get(Total.ROOM).bytes();
+        if (needed == 0 || !progress().doubts().accepted().contains(ShareClaims.ROOM.id())) {
+            return;
+        }
+        SafetyCheck check = newCheck(share, root);
+        FileWindows windows = FileWindows.ofShare(share.tree(), "", excludes(), run.throttle());
+        List<CheckedFile> deleted = new ArrayList<>();
+        for (List<CheckedFile> files = windows.next(); !files.isEmpty(); files = windows.next()) {
+            // Snapshots may hold the space of deleted files, so the free space alone cannot end this.
+            long lacking = needed - Math.max(share.readFreeBytes(), progress().get(Total.DELETED).bytes());
+            if (lacking <= 0) {
+                break;
+            }
+            check.checkMetadata(files);
+            List<CheckedFile> chosen = Room.chooseLargest(CheckedFile.stillSafe(files), lacking);
+            List<ProvenFile> proven = check.checkAll(chosen);
+            ledger.record(id, CheckedFile.stillSafe(chosen));
+            Amount gone = delete(share, root, chosen, proven);
+            save(progress().plus(Total.DELETED, gone));
+            requireReachable(share);
+            ledger.closeUnmoved(id, chosen);
+            deleted.addAll(CheckedFile.stillSafe(chosen));
+        }
+        try (Quarantine quarantine = Quarantine.create(root)) {
+            for (Map.Entry<String, List<CheckedFile>> folder : CheckedFile.safeByFolder(deleted).entrySet()) {
+                quarantine.addToNote(request, folder.getKey(), folder.getValue(), clock.instant(),
+                        jobs.advice.linesFor(ledger, folder.getKey()));
+            }
+        }
+    }
+
+    /** Deletes those of the files that have a proof and are still safe, and returns their sum. */
+    private Amount delete(Share share, ShareFolder top, List<CheckedFile> files, List<ProvenFile> proofs)
+            throws TransferException, ObjectStoreException {
+        Map<String, List<ProvenFile>> proven = proofs.stream().filter(each -> each.file().isSafe())
+                .collect(Collectors.groupingBy(each -> CheckedFile.folderOf(each.file().name())));
+        if (!proven.isEmpty()) {
+            enableVersioning();
+        }
+        forEachSafeFolder(share, files,
+                (folder, _) -> Quarantine.delete(top, folder, proven.getOrDefault(folder, List.of()), share));
+        return FileWindows.sum(CheckedFile.stillSafe(files));
+    }
+
+    /** Nothing says why the files of an unknown job were safe, so they return, and are checked like all others. */
+    private void prepare(Share share, Quarantine quarantine)
+            throws IOException, TransferException, ObjectStoreException {
         FreeProgress next = progress().begin(Phase.VERIFY);
         for (String job : findAbandonedJobs(quarantine)) {
             next = returnFiles(share, quarantine, job, next).advanceTo("", List.of());
@@ -388,14 +282,7 @@ final class FreeRun {
             List<ProvenFile> checked = check.checkAll(files);
             CheckedFile.stillSafe(files).stream().filter(file -> ledger.isKept() && !ledger.isFromHere(file.object()))
                     .forEach(file -> file.keepOnShare(Outcome.NOT_OFFLOADED, "the ledger has no entry for it"));
-            Map<String, List<ProvenFile>> proven = checked.stream().filter(each -> each.file().isSafe())
-                    .collect(Collectors.groupingBy(each -> CheckedFile.folderOf(each.file().name())));
-            if (!proven.isEmpty()) {
-                enableVersioning();
-            }
-            forEachSafeFolder(share, files,
-                    (folder, _) -> Quarantine.delete(own, folder, proven.getOrDefault(folder, List.of()), share));
-            Amount deleted = FileWindows.sum(CheckedFile.stillSafe(files));
+            Amount deleted = delete(share, own, files, checked);
             long holes = CheckedFile.stillSafe(files).stream().mapToLong(CheckedFile::holeBytes).sum();
             save(progressAfter(share, files, files.stream().filter(file -> !file.isSafe()).toList())
                     .plus(Total.DELETED, deleted).plus(Total.HOLES, new Amount(0, holes))
@@ -431,6 +318,9 @@ final class FreeRun {
             for (List<CheckedFile> files = windows.next(); !files.isEmpty(); files = windows.next()) {
                 for (CheckedFile file : files) {
                     try {
+                        if (ledger.alias().isPresent() && !ledger.hasObjectFor(file.name())) {
+                            throw new IOException("it was never offloaded, so a user may have put it there");
+                        }
                         quarantine.returnToItsFolder(job, file.name());
                     } catch (IOException e) {
                         file.keepOnShare(Outcome.STRANDED, Posix.reason(e));

@@ -47,6 +47,13 @@ public final class FreedSpace {
         }
     }
 
+    /** Adds a share's totals to those of its new address. */
+    synchronized void move(Row from, String address) throws ObjectStoreException {
+        register(from.bucket, address);
+        add(idOf(from.bucket, from.folder), from.bucket, address, from.freed);
+        rows.delete(idOf(from.bucket, from.folder));
+    }
+
     private static String idOf(ContainerName bucket, String folder) {
         return bucket + "/" + UUID.nameUUIDFromBytes(folder.getBytes(UTF_8));
     }

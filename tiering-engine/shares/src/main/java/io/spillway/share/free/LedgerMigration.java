@@ -87,7 +87,7 @@ public final class LedgerMigration {
         for (String address : findUnmigrated(ledger)) {
             Optional<String> prefix = prefixOf(address, ledger);
             if (prefix.isPresent()) {
-                new LedgerMigration(new ShareLedger(ledger.jobs(), ledger.bucket(), prefix.get(), address), throttle)
+                new LedgerMigration(ledger.jobs().openLedger(ledger.bucket(), prefix.get(), address), throttle)
                         .run(trust);
             }
         }

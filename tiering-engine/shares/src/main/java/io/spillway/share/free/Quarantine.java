@@ -102,6 +102,13 @@ public final class Quarantine implements Closeable {
         }
     }
 
+    void addToNote(FreeRequest request, String folder, List<CheckedFile> files, Instant now, String advice)
+            throws IOException {
+        try (ShareFolder opened = share.openFolder(folder)) {
+            new FolderNote(opened, jobs.owner()).append(request, folder, files, now, advice);
+        }
+    }
+
     private static void moveIn(CheckedFile file, ShareFolder from, ShareFolder to, Share origin) throws IOException {
         String name = file.fileName();
         from.requireInPlace();

@@ -34,8 +34,6 @@ record SafetyCheck(FreeJob job, Share share, ShareFolder tree, BatchReads reads,
         InstantSource clock, Throttle throttle, Documents documents, CaseTwins twins) {
     /** An operator who frees a share does not expect a rule to delete the last copy this soon. */
     static final Duration EXPIRY_HORIZON = Duration.ofDays(90);
-    /** Files of a pack are read up to this long before or after their objects get their version IDs. */
-    private static final Duration OWN_READ_WINDOW = Duration.ofMinutes(10);
 
     /** Makes the checks that read no contents and call no target. */
     void checkMetadata(List<CheckedFile> files) throws ObjectStoreException {
@@ -155,7 +153,10 @@ record SafetyCheck(FreeJob job, Share share, ShareFolder tree, BatchReads reads,
                         .ifPresent(why -> file.keepOnShare(Outcome.FAILED, why));
                 if (!isInQuarantine() && wasReadRecently(file.status(), file.object())) {
                     file.keepOnShare(Outcome.RECENTLY_READ,
-                            file.status().accessed().truncatedTo(ChronoUnit.SECONDS).toString());
+                            file.status().accessed().truncatedTo(ChronoUnit.SECONDS)
+                                    + (share.mayRecordOwnReads(file.status()) && !share.isOnSmb()
+                                            ? ", by a user or by an earlier free-source job"
+                                            : ""));
                 }
             }
         } catch (IOException e) {
@@ -190,6 +191,6 @@ record SafetyCheck(FreeJob job, Share share, ShareFolder tree, BatchReads reads,
         }
         Instant copied = object.version().writtenAt();
         return !share.mayRecordOwnReads(file) || file.changed().isAfter(copied)
-                || read.isAfter(copied.plus(OWN_READ_WINDOW));
+                || read.isAfter(copied.plus(Share.OWN_READ_WINDOW));
     }
 }

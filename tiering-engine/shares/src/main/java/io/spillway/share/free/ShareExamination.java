@@ -8,7 +8,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 import io.spillway.cluster.api.name.Shell;
+import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.verdict.ShareClaims;
+import io.spillway.share.server.MountTable;
 import io.spillway.share.server.Share;
 import io.spillway.share.server.ShareFolder;
 import io.spillway.share.survey.SurveyedTree;
@@ -29,16 +31,17 @@ final class ShareExamination {
     private final Share share;
     private final ReadEvidence reads;
     private final ShareProbe probe = new ShareProbe();
+    private final Room room = new Room();
 
     /** Fails at once for a share that no accepted loss makes safe. */
-    ShareExamination(FreeRequest request, Share share, Instant now) throws IOException, Refused {
+    ShareExamination(FreeRequest request, Share share, Instant now) throws Refused {
         this.request = request;
         this.share = share;
         this.reads = new ReadEvidence(now);
         if (Set.of("cifs", "smb3", "smbfs").contains(share.fileSystem()) && !request.listOnly()) {
-            String address = SurveyedTree.findSmbAddress(share.address());
+            String address = MountTable.read().findSmbAddress(share.address()).orElse("smb://SERVER/SHARE");
             throw new Refused("through an SMB mount, other users could read the quarantine, and owners and streams"
-                    + " would be lost. Remove the mount from spillway bucket source list, complete the copies with: "
+                    + " would be lost. While it is still mounted, complete the copies with: "
                     + Shell.command("spillway", "bucket", "offload", address, request.bucketAndPrefix())
                     + " --credentials FILE, and then run: "
                     + Shell.command("spillway", "bucket", "free-source", address, request.bucketAndPrefix()));
@@ -47,6 +50,7 @@ final class ShareExamination {
 
     void add(List<CheckedFile> files) {
         files.forEach(file -> reads.add(file.status()));
+        CheckedFile.stillSafe(files).forEach(room::add);
         CheckedFile.stillSafe(files).forEach(file -> probe.sample(file.status(),
                 FileAttributes.storedIn(file.object()).orElse(FileAttributes.PLAIN).xattrs()));
     }
@@ -74,11 +78,24 @@ final class ShareExamination {
                 .reduce((some, next) -> some + ", " + next).map(patterns -> "nothing on the share matches --exclude "
                         + patterns + ", so files that were meant to stay may go. Paths are relative to the share"))
                 .with(ShareClaims.READS_RECORDED, noReads.filter(_ -> selectsByReads))
+                .with(ShareClaims.ROOM, findLackOfRoom())
                 .with(ShareClaims.ATTRIBUTES_VISIBLE, Optional
                         .of("the service lacks CAP_SYS_ADMIN, so it cannot see extended attributes named trusted.*."
                                 + " They are lost with any file that has them")
                         .filter(_ -> share.localPrivileges().filter(service -> !service.seesAllAttributes())
                                 .isPresent()));
+    }
+
+    long neededBytes() {
+        return room.neededBytes();
+    }
+
+    private Optional<String> findLackOfRoom() throws IOException {
+        long lacking = request.listOnly() ? 0 : room.neededBytes() - share.readFreeBytes();
+        return lacking <= 0
+                ? Optional.empty()
+                : Optional.of("the share is too full for the notes and the quarantine; make " + new DataSize(lacking)
+                        + " of room. Otherwise that much of verified files is deleted at once, without a grace period");
     }
 
     /**
@@ -94,8 +111,12 @@ final class ShareExamination {
                     + String.join(", ", lost) + ", because the file system or its server does not let the service set"
                     + " them").filter(_ -> !lost.isEmpty()));
         } catch (IOException e) {
+            if (findLackOfRoom().isPresent()) {
+                return found.with(ShareClaims.ATTRIBUTES_RESTORABLE, Optional.of("the share is too full for the probe"
+                        + " that shows whether a put-back could restore owners, times and ACLs"));
+            }
             throw new Refused("the service cannot keep a private quarantine in " + request.folder().path() + " ("
-                    + Posix.reason(e) + "); it needs write access to the share, and a few KiB of free space");
+                    + Posix.reason(e) + "); it needs write access to the share");
         } finally {
             if (!existed) {
                 root.deleteIfEmpty(ShareNames.QUARANTINE);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ContainerName;
@@ -32,8 +33,9 @@ import io.spillway.transfer.folder.FileTree;
  *
  * @param prefix of the keys; empty, or ending in a slash
  * @param address of the share's root
+ * @param alias the {@code smb://} address of a kernel mount, which may have taken over its entries
  */
-public record ShareLedger(FreeJobs jobs, ContainerName bucket, String prefix, String address) {
+public record ShareLedger(FreeJobs jobs, ContainerName bucket, String prefix, String address, Optional<String> alias) {
     public boolean isKept() {
         return jobs.levels.current().isAtLeast(FormatLevel.V27);
     }
@@ -54,8 +56,11 @@ public record ShareLedger(FreeJobs jobs, ContainerName bucket, String prefix, St
 
     /** Returns whether the version is the copy of a file that was freed from its place in this share. */
     public boolean isFromHere(ObjectStat version) {
-        return entryOf(version).filter(entry -> entry.placeOf(version.ref().key())
-                .equals(newEntry("", /* doubtful= */ false).placeOf(version.ref().key()))).isPresent();
+        ObjectKey key = version.ref().key();
+        return entryOf(version).filter(entry -> Stream.concat(Stream.of(address), alias.stream())
+                .anyMatch(root -> entry.placeOf(key)
+                        .equals(new LedgerEntry(root, prefix.length(), "", false, false).placeOf(key))))
+                .isPresent();
     }
 
     /**
@@ -142,6 +147,10 @@ public record ShareLedger(FreeJobs jobs, ContainerName bucket, String prefix, St
         } catch (ObjectStoreException.NoSuchContainer _) {
             // The ledger has ended with its bucket.
         }
+    }
+
+    boolean hasObjectFor(String name) throws ObjectStoreException {
+        return !findVersions(keyOf(name).stream().toList(), _ -> true).isEmpty();
     }
 
     /** Returns the key of a path, unless it would be too long. */

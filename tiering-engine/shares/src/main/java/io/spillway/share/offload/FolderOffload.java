@@ -34,6 +34,7 @@ import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.bucket.Bucket;
 import io.spillway.transfer.bucket.OffloadTargets;
+import io.spillway.transfer.folder.FileMetadata;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.FolderImport;
 import io.spillway.transfer.folder.FolderWalk;
@@ -238,7 +239,7 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
 
         private void judge(Entry.Found found) throws TransferException, ObjectStoreException {
             String name = found.name();
-            FileStatus file = selection.beforeOwnReads(name, found.status());
+            FileStatus file = undoEarlierCopy(name, selection.beforeOwnReads(name, found.status()));
             Optional<Effect> effect = rules.effectOf(name, file);
             Optional<Effect> move = effect
                     .filter(it -> !it.expires() && it.policy().equals(offloadSettings().policy()));
@@ -255,6 +256,20 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
                 ready.add(new Staying(name, effect.filter(Effect::expires).isPresent() ? Count.EXPIRING : Count.NOT_DUE,
                         file.size()));
             }
+        }
+
+        /** Returns the status with its former access time, if only an earlier offload's read keeps the file from being due. */
+        private FileStatus undoEarlierCopy(String name, FileStatus file) throws ObjectStoreException {
+            if (!file.accessed().isAfter(file.modified()) || !share.mayRecordOwnReads(file)
+                    || rules.moveOf(name, file).isPresent()
+                    || rules.moveOf(name, file.withAccessTime(file.modified())).isEmpty()) {
+                return file;
+            }
+            return findObject(name)
+                    .filter(object -> file.accessed()
+                            .isBefore(object.version().writtenAt().plus(Share.OWN_READ_WINDOW)))
+                    .flatMap(object -> FileMetadata.time(object.attributes().metadata(), "atime"))
+                    .map(file::withAccessTime).orElse(file);
         }
 
         /** Returns a move for a file that this job has copied, which is compared even if it is no longer due. */

@@ -1,6 +1,7 @@
 package io.spillway.share.server;
 
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -53,7 +54,9 @@ public record LocalShare(Folder folder, AllowedFolders allowed, FileTree tree, S
 
     @Override
     public long readFreeBytes() throws IOException {
-        return Files.getFileStore(FileNames.path(address())).getUsableSpace();
+        FileStore store = Files.getFileStore(FileNames.path(address()));
+        // A file system without a size has no limit that it could report.
+        return store.getTotalSpace() == 0 ? Long.MAX_VALUE : store.getUsableSpace();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.spillway.share.server;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 
@@ -13,6 +14,9 @@ import io.spillway.transfer.folder.FileTree;
 
 /** A share as one attempt of a job uses it. This hides the kind of server from all steps. */
 public sealed interface Share extends AutoCloseable permits LocalShare, SmbShare {
+    /** Files of a pack are read up to this long before or after their objects get their version IDs. */
+    Duration OWN_READ_WINDOW = Duration.ofMinutes(10);
+
     /** Returns the real path of the root, or its {@code smb://} address. */
     String address();
 

@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.functions.trigger.Batch;
 import io.spillway.line.pace.Throttle;
 import io.spillway.share.smb.SmbAttributes;
 import io.spillway.share.smb.SmbAttributes.Loss;

@@ -18,6 +18,7 @@ import com.hierynomus.mssmb2.SMB2CreateDisposition;
 import com.hierynomus.mssmb2.SMB2ShareAccess;
 import io.spillway.transfer.folder.FileAcls;
 import io.spillway.transfer.folder.FileAttributes;
+import io.spillway.transfer.folder.SecurityDescriptor;
 import io.spillway.transfer.folder.StoredAttributes;
 
 /**

@@ -47,6 +47,7 @@ import com.hierynomus.smbj.common.SmbPath;
 import com.hierynomus.smbj.io.ArrayByteChunkProvider;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.SecurityDescriptor;
 
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 

@@ -20,6 +20,7 @@ import io.spillway.share.smb.SmbTree.Opened;
 import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.FileTree;
+import io.spillway.transfer.folder.SecurityDescriptor;
 import io.spillway.transfer.folder.SourceFile;
 import org.jspecify.annotations.Nullable;
 

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.spillway.share.server.MountTable;
 import io.spillway.share.smb.SmbTree;
 import io.spillway.transfer.folder.FileNames;
 
@@ -35,44 +36,13 @@ public record SurveyedTree(Path root, List<String> excludes, Set<Path> ownFolder
 
     public static SurveyedTree of(Path folder, List<String> excludes, Set<Path> ownFolders) throws IOException {
         Path root = folder.toRealPath();
-        List<String> mount = findMount(FileNames.text(root), readMounts());
+        List<String> mount = MountTable.read().findMount(FileNames.text(root));
         return new SurveyedTree(root, excludes, ownFolders, mount.get(2), List.of(mount.get(3).split(",", -1)));
-    }
-
-    private static String readMounts() throws IOException {
-        return FileNames.escape(Files.readAllBytes(Path.of("/proc/self/mounts")));
-    }
-
-    /** Returns the {@code smb://} address of a folder that the kernel has mounted over SMB. */
-    public static String findSmbAddress(String folder) throws IOException {
-        return findSmbAddress(folder, readMounts());
-    }
-
-    static String findSmbAddress(String folder, String mounts) {
-        List<String> mount = findMount(folder, mounts).stream()
-                .map(field -> field.replace("\\040", " ").replace("\\011", "\t").replace("\\134", "\\")).toList();
-        String[] source = mount.get(0).replace('\\', '/').replaceAll("^/+|/+$", "").split("/", 2);
-        if (source.length < 2 || !mount.get(2).matches("cifs|smb.*")) {
-            return "smb://SERVER/SHARE";
-        }
-        String port = Stream.of(mount.get(3).split(",")).filter(option -> option.startsWith("port=")).findFirst()
-                .map(option -> option.replace("port=", ":")).orElse("");
-        return "smb://" + source[0] + port + "/" + source[1] + folder.substring(mount.get(1).length());
     }
 
     /** Returns the share in the notation of the command line. */
     public String name() {
         return server.map(tree -> tree.address().toString()).orElseGet(() -> FileNames.text(root));
-    }
-
-    /** Returns the fields of the innermost mount that holds the folder. A later mount hides an earlier one. */
-    static List<String> findMount(String folder, String mounts) {
-        String escaped = folder.replace("\\", "\\134").replace(" ", "\\040").replace("\t", "\\011") + "/";
-        return mounts.lines().map(line -> List.of(line.split(" ", -1)))
-                .filter(mount -> mount.size() > 3
-                        && (mount.get(1).equals("/") || escaped.startsWith(mount.get(1) + "/")))
-                .reduce(List.of("", "", "", ""),
-                        (best, next) -> next.get(1).length() < best.get(1).length() ? best : next);
     }
 
     /** The server of a remote share keeps the times, whatever the client's options say. */

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.function.LongFunction;
 
 import io.spillway.policy.fact.Facts.ElapsedFact;
+import io.spillway.share.server.MountTable;
 import io.spillway.share.survey.FolderReader.Entry;
 import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.folder.FileNames;
@@ -30,8 +31,8 @@ class ShareSurveyTest {
     @Test
     void aFolderInAKernelMountHasItsSmbAddress() {
         String mounts = "/dev/a / ext4 rw 0 0\n//nas/our\\040files/x /mnt/our\\040nas cifs rw,port=4450,vers=3 0 0\n";
-        assertThat(SurveyedTree.findSmbAddress("/mnt/our nas/2019", mounts))
-                .isEqualTo("smb://nas:4450/our files/x/2019");
+        assertThat(new MountTable(mounts).findSmbAddress("/mnt/our nas/2019"))
+                .hasValue("smb://nas:4450/our files/x/2019");
     }
 
     private static final Instant NOW = Instant.parse("2025-06-01T00:00:00Z");
@@ -202,7 +203,7 @@ class ShareSurveyTest {
                 nas:/x /mnt/my\\040share nfs4 ro 0 0
                 """;
 
-        assertThat(SurveyedTree.findMount("/mnt/my share", mounts)).contains("nfs4");
-        assertThat(SurveyedTree.findMount("/mnt/my shares/a", mounts)).contains("ext4");
+        assertThat(new MountTable(mounts).findMount("/mnt/my share")).contains("nfs4");
+        assertThat(new MountTable(mounts).findMount("/mnt/my shares/a")).contains("ext4");
     }
 }

@@ -11,10 +11,13 @@ public final class ShareClaims {
     public static final Check ATTRIBUTES_RESTORABLE = Check.of("unrestorable-attributes",
             "a probe file takes the owners, modes, times, ACLs and extended attributes of the files",
             Check.Kind.ACCEPTABLE);
+    public static final Check ROOM = Check.of("grace-period",
+            "the share has room for the notes and the quarantine, so that every file gets its grace period",
+            Check.Kind.ACCEPTABLE);
 
     public static final Claim READY_TO_FREE = Claim.of("ready-to-free", "the share can be freed",
             "the share is not ready to be freed", EXCLUDES_MATCH, READS_RECORDED, ATTRIBUTES_VISIBLE,
-            ATTRIBUTES_RESTORABLE);
+            ATTRIBUTES_RESTORABLE, ROOM);
 
     /** The name under which an operator accepts that the only copies of freed files may be destroyed. */
     public static final String FREED_FILES = "freed-files";

@@ -1,4 +1,4 @@
-package io.spillway.share.smb;
+package io.spillway.transfer.folder;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,7 +18,7 @@ import java.util.Set;
  * @param owner a SID in hex; empty if the server names none, as is the group
  * @param entries empty if the file has no ACL, which admits everybody
  */
-record SecurityDescriptor(int control, String owner, String group, Optional<List<Entry>> entries) {
+public record SecurityDescriptor(int control, String owner, String group, Optional<List<Entry>> entries) {
     private static final int DACL_PRESENT = 0x0004;
     private static final int DACL_AUTO_INHERIT_REQUIRED = 0x0100;
     private static final int DACL_AUTO_INHERITED = 0x0400;
@@ -45,9 +45,9 @@ record SecurityDescriptor(int control, String owner, String group, Optional<List
     private static final HexFormat HEX = HexFormat.of();
 
     /** @param trustee the rest of the entry in hex, which is a SID for the usual types */
-    record Entry(int type, int flags, int mask, String trustee) {}
+    public record Entry(int type, int flags, int mask, String trustee) {}
 
-    static SecurityDescriptor parse(ByteBuffer bytes) throws IOException {
+    public static SecurityDescriptor parse(ByteBuffer bytes) throws IOException {
         try {
             int control = bytes.getShort(2);
             int acl = (control & DACL_PRESENT) == 0 ? 0 : bytes.getInt(16);
@@ -62,7 +62,14 @@ record SecurityDescriptor(int control, String owner, String group, Optional<List
     private static String readSid(ByteBuffer bytes, int at) {
         return at == 0
                 ? ""
-                : HEX.formatHex(SmbHandle.readBytes(bytes, at, 8 + 4 * Byte.toUnsignedInt(bytes.get(at + 1))));
+                : readHex(bytes, at, 8 + 4 * Byte.toUnsignedInt(bytes.get(at + 1)));
+    }
+
+    private static String readHex(ByteBuffer bytes, int at, int length) {
+        ByteBuffer slice = bytes.slice(at, length);
+        byte[] part = new byte[length];
+        slice.get(part);
+        return HEX.formatHex(part);
     }
 
     /** Samba repeats entries of a POSIX ACL, and a repetition has no effect. */
@@ -72,14 +79,23 @@ record SecurityDescriptor(int control, String owner, String group, Optional<List
         for (int left = bytes.getChar(acl + 4); left > 0; left--) {
             int end = at + bytes.getChar(at + 2);
             entries.add(new Entry(bytes.get(at), bytes.get(at + 1), bytes.getInt(at + 4),
-                    HEX.formatHex(SmbHandle.readBytes(bytes, at + ENTRY_HEADER_BYTES, end - at - ENTRY_HEADER_BYTES))));
+                    readHex(bytes, at + ENTRY_HEADER_BYTES, end - at - ENTRY_HEADER_BYTES)));
             at = end;
         }
         return entries.stream().distinct().toList();
     }
 
-    static SecurityDescriptor parse(String base64) throws IOException {
-        return parse(SmbHandle.wrap(Base64.getDecoder().decode(base64)));
+    public static SecurityDescriptor parse(String base64) throws IOException {
+        return parse(ByteBuffer.wrap(Base64.getDecoder().decode(base64)).order(ByteOrder.LITTLE_ENDIAN));
+    }
+
+    /** Returns one text for all layouts of a descriptor. A malformed one stays as it is, and equals no other. */
+    static String normalize(String base64) {
+        try {
+            return parse(base64).toBase64();
+        } catch (IOException _) {
+            return base64;
+        }
     }
 
     /** Returns an ACL that inherits nothing. It names no owner, so setting it needs no privilege. */
@@ -87,25 +103,25 @@ record SecurityDescriptor(int control, String owner, String group, Optional<List
         return new SecurityDescriptor(DACL_PROTECTED, "", "", Optional.of(entries));
     }
 
-    static SecurityDescriptor privateFileOf(String user) {
+    public static SecurityDescriptor privateFileOf(String user) {
         return protectedAcl(List.of(new Entry(ALLOW, 0, FULL_CONTROL, user)));
     }
 
-    static SecurityDescriptor privateFolderOf(String user) {
+    public static SecurityDescriptor privateFolderOf(String user) {
         return protectedAcl(List.of(new Entry(ALLOW, INHERITED_BY_ALL, FULL_CONTROL, user)));
     }
 
-    SecurityDescriptor ownedBy(String user) {
+    public SecurityDescriptor ownedBy(String user) {
         return new SecurityDescriptor(control, user, "", entries);
     }
 
-    boolean admitsOnlyItsOwner() {
+    public boolean admitsOnlyItsOwner() {
         return entries.isPresent() && entries.get().stream().allMatch(entry -> entry.type == DENY || entry.mask == 0
                 || entry.trustee.equals(owner) || PRIVILEGED.contains(entry.trustee));
     }
 
     /** Returns the ACL of a file that one user may change, and that those may read who may list this folder. */
-    SecurityDescriptor toReadersOfFile(String writer) {
+    public SecurityDescriptor toReadersOfFile(String writer) {
         List<Entry> readers = new ArrayList<>(List.of(new Entry(ALLOW, 0, FULL_CONTROL, writer)));
         for (Entry entry : entries.orElse(List.of(new Entry(ALLOW, 0, FULL_CONTROL, EVERYONE)))) {
             boolean lists = (entry.mask & LISTING) != 0;
@@ -123,12 +139,12 @@ record SecurityDescriptor(int control, String owner, String group, Optional<List
     }
 
     /** A server clears the flag of an auto-inherited ACL, unless the request also has its companion. */
-    byte[] toRequest() {
+    public byte[] toRequest() {
         return new SecurityDescriptor(control | ((control & DACL_AUTO_INHERITED) == 0 ? 0 : DACL_AUTO_INHERIT_REQUIRED),
                 owner, group, entries).toBytes();
     }
 
-    String toBase64() {
+    public String toBase64() {
         return Base64.getEncoder().encodeToString(toBytes());
     }
 

@@ -1,0 +1,50 @@
+package io.spillway.share.free;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
+
+/** Estimates the space that the notes and the quarantine take on a share before any file is deleted. */
+final class Room {
+    private static final long BLOCK_BYTES = 4096;
+    /** A file's line in its note, and its entry in a folder of the quarantine, apart from its name. */
+    private static final long BYTES_PER_FILE = 80;
+    /** The quarantine itself, the probe, and what a file system keeps back for its journal. */
+    private static final long FIXED_BYTES = 64 << 10;
+
+    private long bytes;
+    private @Nullable String lastFolder;
+
+    /** Takes the files in the order of the walk. */
+    void add(CheckedFile file) {
+        String folder = CheckedFile.folderOf(file.name());
+        bytes += BYTES_PER_FILE + 2L * file.fileName().getBytes(StandardCharsets.UTF_8).length;
+        if (!folder.equals(lastFolder)) {
+            int shared = lastFolder == null ? 0 : Arrays.mismatch(folder.toCharArray(), lastFolder.toCharArray());
+            bytes += BLOCK_BYTES * (1 + folder.chars().skip(shared).filter(each -> each == '/').count());
+            lastFolder = folder;
+        }
+    }
+
+    long neededBytes() {
+        return bytes == 0 ? 0 : Math.ceilDiv(FIXED_BYTES + bytes, BLOCK_BYTES) * BLOCK_BYTES;
+    }
+
+    /** Returns as few of the files as together occupy this much, or all. */
+    static List<CheckedFile> chooseLargest(List<CheckedFile> files, long lacking) {
+        List<CheckedFile> chosen = new ArrayList<>();
+        long sum = 0;
+        for (CheckedFile file : files.stream()
+                .sorted(Comparator.comparingLong((CheckedFile each) -> each.status().size()).reversed()).toList()) {
+            if (sum < lacking) {
+                chosen.add(file);
+                sum += Math.max(BLOCK_BYTES, file.status().size());
+            }
+        }
+        return chosen;
+    }
+}
