@@ -3,6 +3,7 @@ package io.spillway.system.transfer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -313,7 +314,9 @@ class SmbShareIT {
         offload();
         free("0s");
         // The file is back as an account without privileges would have left it.
-        oldFile(folder, "plain", 100);
+        assertThat(samba.client("spillway", "put " + oldFile(home, "plain", 100) + " " + name + "/plain"))
+                .contains("putting");
+        Files.setLastModifiedTime(file, FileTime.from(Operator.OLD));
 
         assertThat(operator.findings(operator.ask(putBack()))).isEmpty();
 
