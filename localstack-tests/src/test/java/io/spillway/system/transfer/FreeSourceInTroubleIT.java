@@ -190,7 +190,7 @@ class FreeSourceInTroubleIT {
     void aFileInAnArchiveClassStaysUntilItCanBeReadBack(LocalStack cloud) throws Exception {
         String remote = "free-" + UUID.randomUUID();
         location = List.of("--type", "s3", "--bucket", remote, "--endpoint", cloud.endpoint(), "--region", "us-east-1",
-                "--class", "DEEP_ARCHIVE", "--encryption", "off", "--credentials", Files.writeString(
+                "--class", "DEEP_ARCHIVE", "--credentials", Files.writeString(
                         folder.resolve("keys"), "[default]\naws_access_key_id = test\naws_secret_access_key = test\n"));
         try (RunningAppliance appliance = start(operator);
                 S3Client s3 = Operator.s3(appliance.s3(), ApplianceCredentials.of(operator.data()));

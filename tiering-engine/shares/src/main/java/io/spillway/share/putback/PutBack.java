@@ -66,7 +66,7 @@ public final class PutBack implements Transfer {
         this.bucket = bucket;
         this.ledger = ledger;
         this.throttle = throttle;
-        context = new ReturningFile.Context(share, writer, bucket, ledger, throttle, ConcurrentHashMap.newKeySet());
+        context = new ReturningFile.Context(share, writer, bucket, ledger, throttle, new ConcurrentHashMap<>());
     }
 
     private String path() {

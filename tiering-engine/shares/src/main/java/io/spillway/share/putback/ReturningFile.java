@@ -49,9 +49,9 @@ final class ReturningFile implements Item {
     private boolean fetched;
     private boolean whole;
 
-    /** @param returned the versions whose files this attempt has returned, and so need not read again */
+    /** @param returned by each version whose file this attempt has returned, whether it was downloaded */
     record Context(Share share, TreeWriter writer, Bucket bucket, ShareLedger ledger, Throttle throttle,
-            Set<VersionId> returned) {}
+            Map<VersionId, Boolean> returned) {}
 
     private ReturningFile(Context job, String name, ObjectStat version, TreeWriter.Entry entry, boolean segmented) {
         this.segmented = segmented;
@@ -208,7 +208,7 @@ final class ReturningFile implements Item {
     private void count(Tally tally) {
         tally.add(returned ? Count.COPIED : Count.UNCHANGED, version.size());
         if (returned && job.returned.size() < MAX_REMEMBERED) {
-            job.returned.add(version.version());
+            job.returned.put(version.version(), fetched);
         }
         if (fetched && entry.type() == FileStatus.FILE && (isFreed() || !job.ledger.isKept())) {
             tally.add(Count.FETCHED, entry.occupiedBytes());
@@ -253,15 +253,16 @@ final class ReturningFile implements Item {
     }
 
     private boolean compareFile(FileStatus file, Tally tally) throws IOException {
-        boolean isOwn = job.returned.contains(version.version());
+        boolean isOwn = job.returned.containsKey(version.version());
         Optional<String> difference = entry.findDifference(file);
         // Size and time are no reason to give up the only copy, so a file that this job has not returned is read.
         if (difference.isEmpty() && isFreed() && !isOwn && !hasContents(file)) {
             difference = Optional.of("contents");
         }
         if (difference.isPresent()) {
-            // Any other difference is the work of a user.
-            boolean isLoss = isOwn && file.length() == version.size() && hasContents(file);
+            // A downloaded file whose contents nobody has changed has lost an attribute on its way.
+            boolean isLoss = job.returned.getOrDefault(version.version(), false) && file.length() == version.size()
+                    && hasContents(file);
             tally.report(isLoss ? Kind.DIFFERENT : Kind.KEPT, name, difference.get() + (isFreed()
                     ? "; the freed file stays in the bucket: spillway bucket ledger list shows its version"
                     : ""));
