@@ -176,7 +176,10 @@ final class FreeSourceCommand extends ConsoleCommand implements Callable<Integer
             confirmation.require(list.isPresent()
                     ? "The files will be downloaded, which the provider may bill."
                     : "The files will leave their folders now, and be DELETED from the share after " + plan.grace()
-                            + ". The target then has their only copy.");
+                            + ". The target then has their only copy."
+                            + (accepted.of(ShareClaims.READY_TO_FREE).contains(ShareClaims.ROOM.id())
+                                    ? " If the share is full, some are DELETED AT ONCE."
+                                    : ""));
         } catch (RefusedException e) {
             watch.call(JobCalls.control(plan.id(), "cancel"));
             throw e;

@@ -1,13 +1,16 @@
 package io.spillway.appliance.selfservice;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
@@ -21,11 +24,14 @@ import io.spillway.cluster.api.job.JobRefusedException;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.object.ObjectReader.VersionListing;
+import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.dashboard.offload.FolderPage;
 import io.spillway.share.free.FreeJobs;
+import io.spillway.share.free.ReplacedFolders;
 import io.spillway.share.free.ShareLedger;
+import io.spillway.share.server.Share;
 import io.spillway.transfer.Finding;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.TransferException;
@@ -58,6 +64,8 @@ public final class SelfService {
     private final FreeJobs freeJobs;
     private final DailyUse use;
     private final Consumer<AuditAnswer.Change> audit;
+    /** The jobs for whose plans a request is waiting. */
+    private final Set<String> awaited = new HashSet<>();
 
     /**
      * @param file for a POST, the value of the button
@@ -143,7 +151,7 @@ public final class SelfService {
         return freeJobs.openLedger(place.bucket(), place.prefix(), place.share());
     }
 
-    private Reply list(Place place, String after, Optional<String> problem) throws ObjectStoreException {
+    private Reply list(Place place, String after, Optional<String> problem) throws Declined, ObjectStoreException {
         ShareLedger ledger = ledgerOf(place);
         VersionScan scan = ledger.scanFolder(place.folder(), place.folder() + after);
         List<VersionListing.Version> found = new ArrayList<>();
@@ -154,48 +162,80 @@ public final class SelfService {
         Optional<String> last = found.size() > PAGE_SIZE
                 ? Optional.of(found.get(PAGE_SIZE - 1).key().value())
                 : Optional.of(scan.position()).filter(_ -> scan.hasNext());
-        List<FolderPage.File> files = ledger.load(found.stream().limit(PAGE_SIZE).toList()).stream().map(version -> {
-            String name = version.ref().key().value().substring(start);
-            return new FolderPage.File(name, encode(name), version.size(),
-                    FileMetadata.time(version.attributes().metadata(), "mtime"));
-        }).toList();
+        List<FolderPage.File> files = keepOwn(ledger, ledger.load(found.stream().limit(PAGE_SIZE).toList())).stream()
+                .map(version -> {
+                    String name = version.ref().key().value().substring(start);
+                    return new FolderPage.File(name, encode(name), version.size(),
+                            FileMetadata.time(version.attributes().metadata(), "mtime"));
+                }).toList();
         return new Reply(200,
                 newPage(place, problem, Optional.empty(), files, last.map(key -> encode(key.substring(start)))));
     }
 
+    /** Leaves out the files of an earlier folder of the same name, which had other users. */
+    private List<ObjectStat> keepOwn(ShareLedger ledger, List<ObjectStat> versions)
+            throws Declined, ObjectStoreException {
+        try (Share share = freeJobs.access().openRecorded(ledger.bucket().namespace(), ledger.address())) {
+            var replaced = new ReplacedFolders(share, ledger);
+            List<ObjectStat> own = new ArrayList<>();
+            for (ObjectStat version : versions) {
+                if (replaced.findAbove(version).isEmpty()) {
+                    own.add(version);
+                }
+            }
+            return own;
+        } catch (TransferException | IOException e) {
+            LOG.warn("A user cannot list the freed files of {}: {}", Shell.quote(ledger.address()), e.getMessage());
+            throw new Declined(503, "The file server does not answer the archive right now." + ASK);
+        }
+    }
+
     /** Starts the put-back of one file, or of all if the name is empty, and returns the job. A second click joins it. */
-    private synchronized String putBack(Place place, String name) throws Declined, ObjectStoreException {
+    private String putBack(Place place, String name) throws Declined, ObjectStoreException {
         String path = name.isEmpty() ? place.folder().replaceFirst("/$", "") : place.folder() + name;
         if (name.contains("/") || !name.isEmpty() && !ledgerOf(place).listsFile(path)) {
             throw new Declined(404, "This file is not in the archive's list. It may be back in its folder already.");
         }
-        List<TransferJob> open = transfers.jobs().list().stream()
-                .filter(job -> job.request().has(Option.ONE_FOLDER) && !job.state().isOver()).toList();
-        Optional<TransferJob> same = open.stream()
-                .filter(job -> isFor(place, job) && job.request().putBackPath().equals(Optional.of(path))).findAny();
         try {
-            if (same.filter(job -> job.state() == JobState.RUNNING).isPresent()) {
-                return same.get().id();
-            }
-            // A plan is left over only if the leader has changed during a request.
-            for (TransferJob job : open) {
-                if (job.state() == JobState.READY) {
-                    TransferJob _ = transfers.jobs().withdraw(job.id());
-                }
-            }
-            if (open.stream().filter(job -> job.state() != JobState.READY).count() >= MAX_OPEN_JOBS) {
-                throw new Declined(503, "Many files are being put back right now. Please try again in a few minutes.");
-            }
-            return start(transfers.planForLink(place.bucket(), place.prefix(), place.share(), path));
+            Admission admission = admit(place, path);
+            // A slow share must not hold up the users of others, so nobody waits for a plan under the lock.
+            return admission.isNew ? start(awaitPlan(admission.job)) : admission.job.id();
         } catch (TransferException | JobRefusedException e) {
             LOG.warn("A user cannot put back {}: {}", Shell.quote(place.share() + "/" + path), e.getMessage());
             throw new Declined(503, "The files cannot be put back right now." + ASK);
         }
     }
 
-    private String start(TransferJob created)
+    private record Admission(TransferJob job, boolean isNew) {}
+
+    private synchronized Admission admit(Place place, String path)
             throws Declined, JobRefusedException, ObjectStoreException, TransferException {
-        TransferJob job = awaitPlan(created);
+        List<TransferJob> open = new ArrayList<>();
+        for (TransferJob job : transfers.jobs().list()) {
+            if (!job.request().has(Option.ONE_FOLDER) || job.state().isOver()) {
+                continue;
+            }
+            if (job.state() == JobState.READY && !awaited.contains(job.id())) {
+                // A plan is left over only if the leader has changed during a request.
+                TransferJob _ = transfers.jobs().withdraw(job.id());
+            } else if (isFor(place, job) && job.request().putBackPath().equals(Optional.of(path))
+                    && (job.state() == JobState.RUNNING || awaited.contains(job.id()))) {
+                return new Admission(job, /* isNew= */ false);
+            } else {
+                open.add(job);
+            }
+        }
+        if (open.size() >= MAX_OPEN_JOBS) {
+            throw new Declined(503, "Many files are being put back right now. Please try again in a few minutes.");
+        }
+        TransferJob created = transfers.planForLink(place.bucket(), place.prefix(), place.share(), path);
+        awaited.add(created.id());
+        return new Admission(created, /* isNew= */ true);
+    }
+
+    private synchronized String start(TransferJob job)
+            throws Declined, JobRefusedException, ObjectStoreException, TransferException {
+        awaited.remove(job.id());
         try {
             if (job.state() != JobState.READY) {
                 throw new TransferException.Refused(job.problem().orElse("its plan has not finished in time"));
@@ -205,8 +245,13 @@ public final class SelfService {
             TransferJob _ = transfers.jobs().withdraw(job.id());
             throw e;
         }
-        use.add(job.toCopy().bytes());
+        use.add(bytesToDownload(job));
         return transfers.jobs().control(job.id(), JobAction.RESUME).id();
+    }
+
+    /** A file in the quarantine costs neither a download nor space. */
+    private static long bytesToDownload(TransferJob job) {
+        return job.progress().of(TransferJob.Phase.PLAN).get(Tally.Count.FETCHED).bytes();
     }
 
     private TransferJob awaitPlan(TransferJob created) {
@@ -220,7 +265,7 @@ public final class SelfService {
     }
 
     private void requireRoom(TransferJob job) throws Declined {
-        long bytes = job.toCopy().bytes();
+        long bytes = bytesToDownload(job);
         if (bytes > configuration.dailyBytes() - use.bytes()) {
             throw new Declined(429, "That is more than may still be put back today. Choose fewer files, or try again"
                     + " tomorrow. If you need them sooner, ask your helpdesk.");
@@ -228,7 +273,7 @@ public final class SelfService {
         long promised = transfers.jobs().list().stream()
                 .filter(other -> other.state() == JobState.RUNNING
                         && other.request().destination().equals(job.request().destination()))
-                .mapToLong(other -> other.toCopy().bytes()).sum();
+                .mapToLong(SelfService::bytesToDownload).sum();
         if (bytes > 0 && job.progress().survey().free() - promised - bytes < configuration.minFreeBytes()) {
             throw new Declined(507, "The file server has too little free space for that." + ASK);
         }

@@ -74,7 +74,8 @@ public record Finding(Kind kind, String name, String detail) {
         MAYBE_DELETED(false, "exported, but a delete marker that is gone may have hidden them at that moment"),
         DOUBTFUL(false,
                 "missing, and either freed by an earlier release or deleted by their users: --all puts them back"),
-        OTHER_SHARE(true, "freed from another share: left out; --elsewhere puts them here"),
+        OTHER_SHARE(true,
+                "freed from another share, or from another folder of this name: left out; --elsewhere puts them here"),
         FREED_EARLIER(false,
                 "earlier files of the same name, which were freed too: left in the bucket as older versions");
 

@@ -37,7 +37,7 @@ public final class Tally {
         SHARED,
         /** Current objects of the bucket whose keys the source lacks. */
         EXTRA,
-        /** Files that a put-back has read from the bucket, without their holes. They are part of {@link #COPIED}. */
+        /** Files that a put-back will download, or has downloaded without their holes. They are part of {@link #COPIED}. */
         FETCHED,
         /** Files that an offload selects, whether or not the bucket has them already. */
         DUE,

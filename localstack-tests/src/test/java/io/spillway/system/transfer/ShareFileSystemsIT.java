@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.RunningAppliance;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.s3.S3Client;
 
 import static io.spillway.system.transfer.Operator.oldFile;
 import static io.spillway.system.transfer.Operator.sh;
@@ -133,10 +135,11 @@ class ShareFileSystemsIT {
     }
 
     @Test
-    void aFullShareNeedsRoomOrGivesUpTheGracePeriodOfItsLargestFiles() throws Exception {
+    void aFullShareNeedsRoomOrGivesUpTheGracePeriodOfFewFiles() throws Exception {
         try (var _ = mount(share, "tmpfs -o size=1m")) {
             Path large = oldFile(share, "team/large", 300_000);
             Path small = oldFile(share, "team/small", 1000);
+            oldFile(share, "team/larger", 400_000);
             offloadAndAllowFreeing();
             sh(share, "cat /dev/zero > filler || true");
             List<Object> free = List.of("bucket", "free-source", share, "archive", "--idle", "0s", "--accept",
@@ -150,7 +153,7 @@ class ShareFileSystemsIT {
 
             JsonNode job = operator.ask(Stream.concat(free.stream(), Stream.of("--accept", "grace-period")).toArray());
             assertThat(job.at("/deleted/bytes").asLong()).isEqualTo(300_000);
-            assertThat(job.at("/quarantined/bytes").asLong()).isEqualTo(1000);
+            assertThat(job.at("/quarantined/bytes").asLong()).isEqualTo(401_000);
             assertThat(share.resolve("team/" + ShareNames.NOTE)).content().contains("- large", "- small");
 
             Files.delete(share.resolve("filler"));
@@ -173,6 +176,38 @@ class ShareFileSystemsIT {
 
             assertThat(sh(share, "stat -c '%u %g %a' " + file)).isEqualTo("61001 61001 640\n");
         }
+    }
+
+    @Test
+    void aPrivateFolderProtectsItsFreedFilesWhateverHasHappenedToIt() throws Exception {
+        for (String name : List.of("deleted/pay", "destroyed/pay", "replaced/pay", "widened/pay")) {
+            Files.setAttribute(oldFile(share, name, 100).getParent(), "unix:mode", 0700);
+        }
+        free(offloadAndAllowFreeing(), "0s");
+        try (S3Client s3 = Operator.s3(appliance.s3(), ApplianceCredentials.of(operator.data()))) {
+            s3.deleteObject(request -> request.bucket("archive").key("deleted/"));
+            s3.deleteObject(request -> request.bucket("archive").key("destroyed/").versionId("null"));
+        }
+        sh(share, "rm -r deleted destroyed; mv replaced old; mkdir -m 755 replaced; chmod 750 widened;"
+                + " chmod g+rx .spillway-quarantine");
+
+        assertThat(operator.findings(operator.exits(4, "bucket", "put-back", "archive", share, "--wait", "--yes")))
+                .containsExactlyInAnyOrder("other-share replaced/pay", "acl destroyed/pay");
+
+        assertThat(sh(share, "stat -c %a deleted destroyed; ls */pay").lines()).containsExactly("700", "700",
+                "deleted/pay", "destroyed/pay", "widened/pay");
+        operator.ask("bucket", "put-back", "archive", share, "replaced", "--elsewhere", "--wait", "--yes");
+        assertThat(share.resolve("replaced/pay")).exists();
+    }
+
+    @Test
+    void aFileThatIsBackWithoutItsTimeFailsEveryPutBack() throws Exception {
+        Path file = oldFile(share, "file", 1000);
+        free(offloadAndAllowFreeing(), "0s");
+        Files.write(file, Operator.bytes("file", 1000));
+
+        assertThat(operator.findings(operator.exits(4, "bucket", "put-back", "archive", share, "--wait", "--yes")))
+                .containsExactly("different file");
     }
 
     @Test

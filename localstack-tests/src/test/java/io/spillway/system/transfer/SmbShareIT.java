@@ -325,6 +325,26 @@ class SmbShareIT {
     }
 
     @Test
+    void neitherANewFolderOfTheSameNameNorAnOldNoteAdmitsAStranger() throws Exception {
+        useShare(Kind.UNIX, "strangers");
+        oldFile(folder, "hr/pay", 100);
+        oldFile(folder, "team/first", 100);
+        sh(folder, "chown -R 61001:61001 .; chmod 700 hr");
+        offload();
+        free("0s");
+        assertThat(mayRead("bob", "team/" + NOTE)).isTrue();
+
+        oldFile(folder, "team/second", 100);
+        sh(folder, "chmod 711 team; mv hr hr-2019; mkdir hr; chown 61002 hr");
+        offload();
+        free("0s");
+
+        assertThat(mayRead("bob", "team/" + NOTE)).isFalse();
+        assertThat(operator.findings(operator.exits(4, putBack()))).containsExactly("other-share hr/pay");
+        assertThat(folder.resolve("hr")).isEmptyDirectory();
+    }
+
+    @Test
     void aFileWhoseStreamsDoNotFitItsObjectIsReportedAndStays() throws Exception {
         useShare(Kind.DEPOT, "fork");
         oldFile(folder, "plain", 100);

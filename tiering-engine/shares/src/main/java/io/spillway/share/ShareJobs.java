@@ -1,11 +1,15 @@
 package io.spillway.share;
 
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Optional;
 
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.share.free.FreeJobs;
 import io.spillway.share.free.MountTakeover;
+import io.spillway.share.free.ShareLedger;
 import io.spillway.share.offload.FolderOffload;
 import io.spillway.share.offload.Selection;
 import io.spillway.share.putback.PutBack;
@@ -15,6 +19,7 @@ import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.TransferRequest.Route;
 import io.spillway.transfer.bucket.Bucket;
 import io.spillway.transfer.bucket.OffloadTargets;
+import io.spillway.transfer.export.TreeWriter;
 import io.spillway.transfer.folder.FolderImport;
 import io.spillway.transfer.job.ShareTransfers;
 import io.spillway.transfer.job.TransferJob;
@@ -40,8 +45,14 @@ public record ShareJobs(FreeJobs freeJobs, OffloadTargets targets, InstantSource
             ShareAccess access = freeJobs.access();
             if (request.route() instanceof Route.ToFolder to) {
                 Share share = access.open(request.bucket().namespace(), to.folder(), access.putBackDestinations());
-                return new PutBack(job.id(), request, share, share.newWriter(bucket, request.source(), throttle, clock),
-                        bucket, freeJobs.openLedger(request.bucket(), request.prefix(), share.address()), throttle);
+                ShareLedger ledger = freeJobs.openLedger(request.bucket(), request.prefix(), share.address());
+                TreeWriter writing = share.newWriter(bucket, folder -> {
+                    Optional<ObjectStat> imported = ledger.findFolder(folder, Instant.MAX);
+                    return imported.isPresent() || !request.has(TransferRequest.Option.ALL_FILES)
+                            ? imported
+                            : bucket.find(folder);
+                }, request.source(), throttle, clock);
+                return new PutBack(job.id(), request, share, writing, bucket, ledger, throttle);
             }
             if (job.state() == JobState.RUNNING) {
                 MountTakeover.takeOver(freeJobs.openLedger(request.bucket(), request.prefix(), request.source()),

@@ -21,6 +21,7 @@ import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.TransferException;
+import io.spillway.transfer.export.TreeWriter.FolderObjects;
 import io.spillway.transfer.folder.FileAcls;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
@@ -47,11 +48,6 @@ final class Destination {
 
     /** The terms of a {@link FolderWriter}, which replaces nothing, and whose files count as read when they arrive. */
     record Additions(CreatedFolders folders, InstantSource clock) {}
-
-    /** Finds the object that holds a folder's attributes, by a relative name that ends in a slash. */
-    interface FolderObjects {
-        Optional<ObjectStat> find(String name) throws ObjectStoreException;
-    }
 
     /**
      * @param ownFolders the appliance's own folders, which may lie inside the root
@@ -208,7 +204,15 @@ final class Destination {
             Files.deleteIfExists(parent.handle().resolve(temporary));
             parent.createPrivate(temporary);
             try (OpenFolder created = OpenFolder.open(folder.resolveSibling(temporary))) {
-                initialize(created.handle(), stored, file, guards.findTopFolderAt(folder, file));
+                Optional<TopFolder> top = guards.findTopFolderAt(folder, file);
+                if (additions.isPresent() && stored.isEmpty() && top.isEmpty() && file.isFreed()) {
+                    // The folder may have been all that protected its files.
+                    ExportedAttributes.restrictToOwner(created.handle());
+                    boolean _ = file.attributes().tryGiveToOwner(created.handle());
+                    additions.get().folders().markUnknown(relativeName(folder));
+                } else {
+                    initialize(created.handle(), stored, file, top);
+                }
                 parent.renameWithoutReplacing(temporary, folder);
                 additions.ifPresent(added -> added.folders().add(relativeName(folder)));
             } catch (IOException e) {

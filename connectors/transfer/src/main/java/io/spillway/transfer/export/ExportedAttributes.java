@@ -290,6 +290,10 @@ final class ExportedAttributes {
                 : Optional.of("mode");
     }
 
+    boolean tryGiveToOwner(Path other) throws IOException {
+        return trySetOwner(other, metadata.uid().orElse(-1), metadata.gid().orElse(-1));
+    }
+
     boolean hasOwner(FileStatus status) {
         return metadata.uid().orElse(status.uid()) == status.uid()
                 && metadata.gid().orElse(status.gid()) == status.gid();

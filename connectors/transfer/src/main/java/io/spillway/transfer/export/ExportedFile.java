@@ -42,6 +42,7 @@ public final class ExportedFile {
     private final Path path;
     private final FileMetadata metadata;
     private final int type;
+    private final boolean freed;
     private final ExportedAttributes attributes;
     private final Instant modified;
     private final Instant accessed;
@@ -65,6 +66,7 @@ public final class ExportedFile {
                 || foreign(object.ref().key().value(), object).filter(entry -> !entry.isFolder()).isPresent();
         type = name.endsWith("/") ? FileStatus.FOLDER : link ? FileStatus.LINK : FileStatus.FILE;
         attributes = new ExportedAttributes(object, metadata, type, destination.permissions());
+        freed = object.lock().freed().isPresent();
         modified = metadata.modified().orElse(object.modified());
         accessed = destination.additions().map(added -> added.clock().instant()).or(metadata::accessed)
                 .orElse(modified);
@@ -96,6 +98,10 @@ public final class ExportedFile {
 
     Path path() {
         return path;
+    }
+
+    boolean isFreed() {
+        return freed;
     }
 
     int type() {

@@ -33,7 +33,8 @@ public final class FolderWriter implements TreeWriter {
     private final Destination.Additions additions;
 
     /** @param source tells this job from others that write to the same folder */
-    public FolderWriter(Folder folder, AllowedFolders allowed, Bucket bucket, String source, Throttle throttle,
+    public FolderWriter(Folder folder, AllowedFolders allowed, Bucket bucket, FolderObjects folders, String source,
+            Throttle throttle,
             InstantSource clock) throws TransferException {
         this.folder = folder;
         this.allowed = allowed;
@@ -43,7 +44,7 @@ public final class FolderWriter implements TreeWriter {
         Path root = allowed.open(folder);
         Destination.requireWritable(root);
         try {
-            destination = new Destination(root, allowed.ownFolders(), source, bucket::find, Optional.of(additions),
+            destination = new Destination(root, allowed.ownFolders(), source, folders, Optional.of(additions),
                     new FolderGuards(root, "", List.of(), FolderGuards.RootPolicy.KEEP_ALL), 0777);
         } catch (IOException e) {
             throw Destination.failure(root, e);
@@ -62,7 +63,7 @@ public final class FolderWriter implements TreeWriter {
 
     @Override
     public Entry entryOf(String name, ObjectStat object) throws ObjectStoreException {
-        return new LocalEntry(new ExportNames(bucket, destination).fileOf(name, object), object.size());
+        return new LocalEntry(name, new ExportNames(bucket, destination).fileOf(name, object), object.size());
     }
 
     @Override
@@ -102,10 +103,12 @@ public final class FolderWriter implements TreeWriter {
     }
 
     private final class LocalEntry implements Entry {
+        private final String name;
         private final ExportedFile file;
         private final long size;
 
-        LocalEntry(ExportedFile file, long size) {
+        LocalEntry(String name, ExportedFile file, long size) {
+            this.name = name;
             this.file = file;
             this.size = size;
         }
@@ -153,8 +156,13 @@ public final class FolderWriter implements TreeWriter {
             if (!file.attributes().hasOwner(existing)) {
                 omissions.put(Kind.OWNER_NOT_SET, "");
             }
-            file.attributes().findUnknownAcl().ifPresent(detail -> omissions.put(Kind.ACL_UNKNOWN, detail));
+            additions.folders().findUnknownAbove(name).ifPresent(detail -> omissions.put(Kind.ACL, detail));
             return omissions;
+        }
+
+        @Override
+        public Optional<String> findUnknownAcl() {
+            return file.attributes().findUnknownAcl();
         }
 
         @Override

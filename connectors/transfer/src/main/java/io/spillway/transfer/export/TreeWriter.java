@@ -17,6 +17,11 @@ import io.spillway.transfer.folder.FileStatus;
  * link. What it writes counts as just read. An instance serves one attempt of a job, and is thread-safe.
  */
 public interface TreeWriter {
+    /** Finds the object that holds a folder's attributes, by a relative name that ends in a slash. */
+    interface FolderObjects {
+        Optional<ObjectStat> find(String name) throws ObjectStoreException;
+    }
+
     /** Returns how many files a {@link Batch} should take. */
     int batchSize();
 
@@ -54,6 +59,11 @@ public interface TreeWriter {
 
         /** Returns what an entry without a difference lacks, with the detail of each finding. */
         Map<Kind, String> findOmissions(FileStatus existing) throws IOException;
+
+        /** Returns a warning if the object is too old to say whether the file had an ACL. */
+        default Optional<String> findUnknownAcl() {
+            return Optional.empty();
+        }
 
         /** Gives a folder that this writer has created and filled its final time and mode. */
         void completeFolder() throws IOException, ObjectStoreException;

@@ -2,6 +2,7 @@ package io.spillway.share.free;
 
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.share.server.Descriptor;
 import io.spillway.share.server.Share;
 import io.spillway.share.server.ShareFolder;
+import io.spillway.transfer.folder.FileMetadata;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.FileTree;
 import io.spillway.transfer.folder.Posix;
@@ -33,6 +35,12 @@ final class CheckedFile {
     CheckedFile(String name, FileStatus status) {
         this.name = name;
         this.status = status;
+    }
+
+    /** Describes a file that is gone, as far as a note needs it. */
+    static CheckedFile of(String name, ObjectStat copy) {
+        Instant modified = FileMetadata.time(copy.attributes().metadata(), "mtime").orElse(copy.modified());
+        return new CheckedFile(name, new FileStatus(FileStatus.FILE, 0, 0, copy.size(), modified, modified, modified));
     }
 
     /** Returns the folder of a relative path, which is empty or ends in a slash. */

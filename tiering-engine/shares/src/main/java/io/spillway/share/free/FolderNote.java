@@ -48,10 +48,8 @@ record FolderNote(ShareFolder folder, String owner) {
             long size = note.status().size();
             // A kill may have left only the start of the heading.
             text.insert(0, HEADING.substring((int) Math.min(size, HEADING.length())));
-            if (size == 0) {
-                // The note must not show names to users who may enter the folder but not list it.
-                note.admitReadersOf(folder);
-            }
+            // The note must not show names to users who may enter the folder but not list it, which can change.
+            note.admitReadersOf(folder);
             note.append(text.toString());
         }
         folder.sync();

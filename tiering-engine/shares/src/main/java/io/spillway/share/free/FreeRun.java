@@ -36,6 +36,7 @@ import io.spillway.transfer.Tally.Amount;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferException.Refused;
 import io.spillway.transfer.TransferException.Unreachable;
+import io.spillway.transfer.bucket.VersionScan;
 import io.spillway.transfer.folder.Posix;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,6 +69,14 @@ final class FreeRun extends FreePass {
         if (run.state() == JobState.CANCELLING && progress().phase() == Phase.PLAN) {
             // Nothing is in the quarantine, which the share may have refused.
             recordFreed();
+            if (mayDeleteAtOnce()) {
+                try (Share share = openShare(); ShareFolder root = share.openRoot()) {
+                    noteEarlyDeletions(share, root);
+                } catch (IOException e) {
+                    throw new Unreachable("the files that were deleted at once have no note (" + Posix.reason(e)
+                            + "); spillway bucket ledger list names them");
+                }
+            }
             finish(JobState.CANCELLED);
             return;
         }
@@ -93,7 +102,9 @@ final class FreeRun extends FreePass {
         } else {
             if (progress().phase() == Phase.PLAN) {
                 recordShare();
-                makeRoom(share, root);
+                if (mayDeleteAtOnce()) {
+                    makeRoom(share, root);
+                }
             } else if (run.state() == JobState.RUNNING) {
                 // The job may have started before the upgrade.
                 migrate();
@@ -183,16 +194,16 @@ final class FreeRun extends FreePass {
         jobs.freed().register(request.bucket(), request.folder().path());
     }
 
-    /** Deletes verified files without a grace period until the notes and the quarantine fit, if that was accepted. */
+    private boolean mayDeleteAtOnce() {
+        return progress().get(Total.ROOM).bytes() > 0 && progress().doubts().accepted().contains(ShareClaims.ROOM.id());
+    }
+
+    /** Deletes verified files without a grace period until the notes and the quarantine fit. */
     private void makeRoom(Share share, ShareFolder root)
             throws IOException, TransferException, ObjectStoreException, InterruptedException {
         long needed = progress().get(Total.ROOM).bytes();
-        if (needed == 0 || !progress().doubts().accepted().contains(ShareClaims.ROOM.id())) {
-            return;
-        }
         SafetyCheck check = newCheck(share, root);
         FileWindows windows = FileWindows.ofShare(share.tree(), "", excludes(), run.throttle());
-        List<CheckedFile> deleted = new ArrayList<>();
         for (List<CheckedFile> files = windows.next(); !files.isEmpty(); files = windows.next()) {
             // Snapshots may hold the space of deleted files, so the free space alone cannot end this.
             long lacking = needed - Math.max(share.readFreeBytes(), progress().get(Total.DELETED).bytes());
@@ -200,19 +211,31 @@ final class FreeRun extends FreePass {
                 break;
             }
             check.checkMetadata(files);
-            List<CheckedFile> chosen = Room.chooseLargest(CheckedFile.stillSafe(files), lacking);
+            List<CheckedFile> chosen = Room.choose(CheckedFile.stillSafe(files), lacking);
             List<ProvenFile> proven = check.checkAll(chosen);
             ledger.record(id, CheckedFile.stillSafe(chosen));
             Amount gone = delete(share, root, chosen, proven);
             save(progress().plus(Total.DELETED, gone));
             requireReachable(share);
-            ledger.closeUnmoved(id, chosen);
-            deleted.addAll(CheckedFile.stillSafe(chosen));
+            // A file whose deletion has failed may be gone all the same.
+            ledger.closeUnmoved(id, chosen.stream().filter(file -> share.tree().exists(file.name())).toList());
         }
+        noteEarlyDeletions(share, root);
+    }
+
+    /** The notes had no room before the deletions, so they are written from the ledger, which outlasts an interruption. */
+    private void noteEarlyDeletions(Share share, ShareFolder root) throws IOException, ObjectStoreException {
         try (Quarantine quarantine = Quarantine.create(root)) {
-            for (Map.Entry<String, List<CheckedFile>> folder : CheckedFile.safeByFolder(deleted).entrySet()) {
-                quarantine.addToNote(request, folder.getKey(), folder.getValue(), clock.instant(),
-                        jobs.advice.linesFor(ledger, folder.getKey()));
+            VersionScan scan = ledger.scanBelow("", "", version -> ShareLedger.entryOf(version.stat())
+                    .filter(entry -> entry.job().equals(id)).isPresent());
+            while (scan.hasNext()) {
+                List<CheckedFile> gone = ledger.load(scan.nextPage().stream().map(List::getFirst).toList()).stream()
+                        .map(version -> CheckedFile.of(ledger.nameOf(version), version))
+                        .filter(file -> !share.tree().exists(file.name())).toList();
+                for (Map.Entry<String, List<CheckedFile>> folder : CheckedFile.safeByFolder(gone).entrySet()) {
+                    quarantine.addToNote(request, folder.getKey(), folder.getValue(), clock.instant(),
+                            jobs.advice.linesFor(ledger, folder.getKey()));
+                }
             }
         }
     }

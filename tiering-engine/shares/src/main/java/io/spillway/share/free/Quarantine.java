@@ -159,6 +159,10 @@ public final class Quarantine implements Closeable {
         return false;
     }
 
+    public boolean holds(String name) throws IOException {
+        return listJobs().stream().anyMatch(job -> jobs.tree().exists(job + "/" + name));
+    }
+
     /** Moves a file back without an operator's order, and so only into the folder that it came from. */
     void returnToItsFolder(String job, String name) throws IOException {
         boolean _ = takeBack(job, name, /* needsNote= */ true);

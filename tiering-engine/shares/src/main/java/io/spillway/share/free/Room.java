@@ -34,17 +34,21 @@ final class Room {
         return bytes == 0 ? 0 : Math.ceilDiv(FIXED_BYTES + bytes, BLOCK_BYTES) * BLOCK_BYTES;
     }
 
-    /** Returns as few of the files as together occupy this much, or all. */
-    static List<CheckedFile> chooseLargest(List<CheckedFile> files, long lacking) {
+    /** Returns files that together occupy this much and little more, or all. */
+    static List<CheckedFile> choose(List<CheckedFile> files, long lacking) {
+        List<CheckedFile> bySize = files.stream().sorted(Comparator.comparingLong(file -> file.status().size()))
+                .toList();
         List<CheckedFile> chosen = new ArrayList<>();
         long sum = 0;
-        for (CheckedFile file : files.stream()
-                .sorted(Comparator.comparingLong((CheckedFile each) -> each.status().size()).reversed()).toList()) {
-            if (sum < lacking) {
+        for (CheckedFile file : bySize.reversed()) {
+            if (sum < lacking && file.status().size() <= lacking) {
                 chosen.add(file);
                 sum += Math.max(BLOCK_BYTES, file.status().size());
             }
         }
-        return chosen;
+        return sum >= lacking
+                ? chosen
+                : bySize.stream().filter(file -> file.status().size() > lacking).findFirst().map(List::of)
+                        .orElse(chosen);
     }
 }

@@ -95,7 +95,7 @@ final class ShareExamination {
         return lacking <= 0
                 ? Optional.empty()
                 : Optional.of("the share is too full for the notes and the quarantine; make " + new DataSize(lacking)
-                        + " of room. Otherwise that much of verified files is deleted at once, without a grace period");
+                        + " of room. Otherwise verified files of at least that size are deleted at once, without a grace period");
     }
 
     /**
@@ -111,7 +111,7 @@ final class ShareExamination {
                     + String.join(", ", lost) + ", because the file system or its server does not let the service set"
                     + " them").filter(_ -> !lost.isEmpty()));
         } catch (IOException e) {
-            if (findLackOfRoom().isPresent()) {
+            if (Posix.reason(e).startsWith("No space left") && findLackOfRoom().isPresent()) {
                 return found.with(ShareClaims.ATTRIBUTES_RESTORABLE, Optional.of("the share is too full for the probe"
                         + " that shows whether a put-back could restore owners, times and ACLs"));
             }

@@ -2,6 +2,7 @@ package io.spillway.share.free;
 
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +23,7 @@ import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.share.smb.SmbAddress;
 import io.spillway.transfer.bucket.VersionScan;
+import io.spillway.transfer.folder.FileAttributes;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.FileTree;
@@ -69,7 +71,7 @@ public record ShareLedger(FreeJobs jobs, ContainerName bucket, String prefix, St
      */
     public boolean isLeaving(ObjectStat version) {
         return entryOf(version).flatMap(entry -> jobs.find(entry.job())).filter(job -> !job.state().isOver()
-                && (job.progress().phase() == FreeProgress.Phase.VERIFY
+                && (job.progress().phase().compareTo(FreeProgress.Phase.VERIFY) <= 0
                         || !job.request().folder().path().equals(address)))
                 .isPresent();
     }
@@ -151,6 +153,15 @@ public record ShareLedger(FreeJobs jobs, ContainerName bucket, String prefix, St
 
     boolean hasObjectFor(String name) throws ObjectStoreException {
         return !findVersions(keyOf(name).stream().toList(), _ -> true).isEmpty();
+    }
+
+    /**
+     * Returns the newest version of a folder that an import or an offload has written by a time. Clients may have
+     * deleted or overwritten its key since.
+     */
+    public Optional<ObjectStat> findFolder(String folder, Instant writtenBy) throws ObjectStoreException {
+        return findVersions(keyOf(folder).stream().toList(), version -> FileAttributes.storedIn(version).isPresent()
+                && !version.version().writtenAt().isAfter(writtenBy)).values().stream().findAny();
     }
 
     /** Returns the key of a path, unless it would be too long. */

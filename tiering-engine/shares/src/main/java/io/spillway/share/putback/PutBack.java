@@ -18,6 +18,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.line.pace.Throttle;
 import io.spillway.share.free.LedgerMigration;
 import io.spillway.share.free.Quarantine;
+import io.spillway.share.free.ReplacedFolders;
 import io.spillway.share.free.ShareLedger;
 import io.spillway.share.server.Share;
 import io.spillway.transfer.Excludes;
@@ -52,6 +53,8 @@ public final class PutBack implements Transfer {
     private final ShareLedger ledger;
     private final Throttle throttle;
     private final ReturningFile.Context context;
+    private final ReplacedFolders replaced;
+    private final QuarantineLookup quarantine;
     private final FetchBudget memory = new FetchBudget();
     /** The folders whose notes this job has looked at. */
     private final Set<String> examinedNotes = ConcurrentHashMap.newKeySet();
@@ -66,7 +69,10 @@ public final class PutBack implements Transfer {
         this.bucket = bucket;
         this.ledger = ledger;
         this.throttle = throttle;
-        context = new ReturningFile.Context(share, writer, bucket, ledger, throttle, new ConcurrentHashMap<>());
+        replaced = new ReplacedFolders(share, ledger);
+        quarantine = new QuarantineLookup(share);
+        context = new ReturningFile.Context(share, quarantine, writer, bucket, ledger, throttle,
+                new ConcurrentHashMap<>());
     }
 
     private String path() {
@@ -141,7 +147,10 @@ public final class PutBack implements Transfer {
         return OptionalLong.of(writer.readFreeBytes());
     }
 
-    /** No file is replaced by a link, so the names that exist are indexed first. No job frees a hard link. */
+    /**
+     * A missing name of a hard link is joined to one that exists, so those are indexed first. Hard links are never freed,
+     * and so only a put-back of all files meets them.
+     */
     @Override
     public Items itemsToCopy(String after, Excludes excludes, Tally plan)
             throws TransferException, ObjectStoreException {
@@ -166,7 +175,7 @@ public final class PutBack implements Transfer {
                 FreedListing.Page next = listing.nextPage();
                 List<Item> items = new ArrayList<>(next.skipped());
                 for (ObjectStat version : next.versions()) {
-                    items.add(ReturningFile.of(context, version));
+                    items.add(itemOf(version));
                 }
                 // A job resumes behind a name, so the items are in the order of their keys.
                 items.stream().filter(item -> !excludes.matches(item.name()))
@@ -174,6 +183,20 @@ public final class PutBack implements Transfer {
             }
             return Optional.ofNullable(page.poll());
         }, writer.batchSize(), throttle, Batch::new);
+    }
+
+    private Item itemOf(ObjectStat version) throws TransferException, ObjectStoreException {
+        String name = ledger.nameOf(version);
+        try {
+            Optional<String> other = request.has(Option.ELSEWHERE) ? Optional.empty() : replaced.findAbove(version);
+            return other.isEmpty() || writer.hasCreated(other.get()) || share.tree().exists(name)
+                    ? ReturningFile.of(context, version)
+                    : new Skipped(name, Kind.OTHER_SHARE,
+                            other.get() + " has other permissions than the folder that the file left");
+        } catch (IOException e) {
+            share.tree().requireReachable();
+            return new Skipped(name, Kind.UNWRITABLE, Posix.reason(e));
+        }
     }
 
     @Override
@@ -196,22 +219,20 @@ public final class PutBack implements Transfer {
 
     @Override
     public void close() {
+        quarantine.close();
         share.close();
     }
 
     /** Deletes the notes of these folders, if nothing that they list is missing any more. */
     private void removeOutdatedNotes(List<String> folders) throws ObjectStoreException {
-        try (Quarantine quarantine = Quarantine.find(share).orElse(null)) {
-            for (String folder : folders) {
-                if (examinedNotes.size() >= MAX_REMEMBERED_NOTES) {
-                    examinedNotes.clear();
-                }
-                if (quarantine != null && examinedNotes.add(folder) && share.tree().exists(folder + ShareNames.NOTE)) {
-                    quarantine.removeOutdatedNote(folder, ledger.missingFiles(share.tree()));
-                }
+        for (String folder : folders) {
+            if (examinedNotes.size() >= MAX_REMEMBERED_NOTES) {
+                examinedNotes.clear();
             }
-        } catch (IOException _) {
-            // The note says that a listed file may have been put back.
+            if (examinedNotes.add(folder) && share.tree().exists(folder + ShareNames.NOTE)
+                    && quarantine.find().isPresent()) {
+                quarantine.find().orElseThrow().removeOutdatedNote(folder, ledger.missingFiles(share.tree()));
+            }
         }
     }
 
@@ -229,9 +250,9 @@ public final class PutBack implements Transfer {
         @Override
         protected void copyTogether() throws TransferException, ObjectStoreException {
             List<ReturningFile> wanted = new ArrayList<>();
-            try (Quarantine quarantine = Quarantine.find(share).orElse(null)) {
+            try {
                 for (ReturningFile file : files) {
-                    if (file.needsContent(Optional.ofNullable(quarantine))) {
+                    if (file.needsContent()) {
                         wanted.add(file);
                     }
                 }

@@ -50,7 +50,8 @@ final class ReturningFile implements Item {
     private boolean whole;
 
     /** @param returned by each version whose file this attempt has returned, whether it was downloaded */
-    record Context(Share share, TreeWriter writer, Bucket bucket, ShareLedger ledger, Throttle throttle,
+    record Context(Share share, QuarantineLookup quarantine, TreeWriter writer, Bucket bucket, ShareLedger ledger,
+            Throttle throttle,
             Map<VersionId, Boolean> returned) {}
 
     private ReturningFile(Context job, String name, ObjectStat version, TreeWriter.Entry entry, boolean segmented) {
@@ -119,9 +120,14 @@ final class ReturningFile implements Item {
         try {
             boolean missing = entry.find().isEmpty();
             tally.add(missing ? Count.NEW : Count.UNCHANGED, version.size());
-            if (missing && version.isArchived()) {
-                reportArchived(tally);
+            Optional<Quarantine> quarantine = missing ? job.quarantine.find() : Optional.empty();
+            if (missing && (quarantine.isEmpty() || !quarantine.get().holds(name))) {
+                tally.add(Count.FETCHED, version.size());
+                if (version.isArchived()) {
+                    reportArchived(tally);
+                }
             }
+            entry.findUnknownAcl().ifPresent(detail -> tally.report(Kind.ACL_UNKNOWN, name, detail));
         } catch (IOException e) {
             job.share.tree().requireReachable();
             tally.report(Kind.UNWRITABLE, name, Posix.reason(e));
@@ -133,11 +139,12 @@ final class ReturningFile implements Item {
     }
 
     /** Does all that needs no download, and returns whether the file is still missing. */
-    boolean needsContent(Optional<Quarantine> quarantine) throws IOException, ObjectStoreException {
+    boolean needsContent() throws IOException, ObjectStoreException {
         if (returned || entry.find().isPresent()) {
             return false;
         }
         entry.createFolders();
+        Optional<Quarantine> quarantine = job.quarantine.find();
         returned = entry.type() == FileStatus.FILE && quarantine.isPresent() && takeBack(quarantine.get());
         return !returned;
     }
@@ -165,10 +172,8 @@ final class ReturningFile implements Item {
     }
 
     private void returnAlone() throws IOException, TransferException, ObjectStoreException {
-        try (Quarantine quarantine = Quarantine.find(job.share).orElse(null)) {
-            if (!needsContent(Optional.ofNullable(quarantine))) {
-                return;
-            }
+        if (!needsContent()) {
+            return;
         }
         try (ObjectContent content = job.bucket.openVersion(version); TreeWriter.Batch batch = job.writer.begin(1)) {
             batch.write(entry, content);
@@ -181,9 +186,7 @@ final class ReturningFile implements Item {
     public void copy(Tally tally) throws TransferException, ObjectStoreException {
         tally.add(Count.TOTAL, version.size());
         try {
-            if (!returned && entry.find().isEmpty()) {
-                returnAlone();
-            }
+            returnAlone();
             count(tally);
         } catch (ObjectStoreException.NoSuchKey | ObjectStoreException.NoSuchVersion _) {
             tally.report(Kind.VANISHED, name, "");
@@ -260,11 +263,12 @@ final class ReturningFile implements Item {
             difference = Optional.of("contents");
         }
         if (difference.isPresent()) {
-            // A downloaded file whose contents nobody has changed has lost an attribute on its way.
-            boolean isLoss = job.returned.getOrDefault(version.version(), false) && file.length() == version.size()
-                    && hasContents(file);
+            // A file with the freed contents has lost an attribute on its way, unless it only left the quarantine.
+            boolean isLoss = !difference.get().equals("contents")
+                    && job.returned.getOrDefault(version.version(), isFreed())
+                    && file.type() == FileStatus.FILE && file.length() == version.size() && hasContents(file);
             tally.report(isLoss ? Kind.DIFFERENT : Kind.KEPT, name, difference.get() + (isFreed()
-                    ? "; the freed file stays in the bucket: spillway bucket ledger list shows its version"
+                    ? "; the freed file stays in the bucket: rename this one, and put it back again"
                     : ""));
             return false;
         }
@@ -279,6 +283,7 @@ final class ReturningFile implements Item {
                 tally.report(kind, name, detail);
             }
         });
+        entry.findUnknownAcl().ifPresent(detail -> tally.report(Kind.ACL_UNKNOWN, name, detail));
         whole = omissions.isEmpty();
         return true;
     }

@@ -47,9 +47,10 @@ public record LocalShare(Folder folder, AllowedFolders allowed, FileTree tree, S
     }
 
     @Override
-    public TreeWriter newWriter(Bucket bucket, String source, Throttle throttle, InstantSource clock)
+    public TreeWriter newWriter(Bucket bucket, TreeWriter.FolderObjects folders, String source, Throttle throttle,
+            InstantSource clock)
             throws TransferException {
-        return new FolderWriter(folder, allowed, bucket, source, throttle, clock);
+        return new FolderWriter(folder, allowed, bucket, folders, source, throttle, clock);
     }
 
     @Override

@@ -31,7 +31,8 @@ public sealed interface Share extends AutoCloseable permits LocalShare, SmbShare
      *
      * @param source tells this job from others that write to the share
      */
-    TreeWriter newWriter(Bucket bucket, String source, Throttle throttle, InstantSource clock) throws TransferException;
+    TreeWriter newWriter(Bucket bucket, TreeWriter.FolderObjects folders, String source, Throttle throttle,
+            InstantSource clock) throws TransferException;
 
     long readFreeBytes() throws IOException;
 

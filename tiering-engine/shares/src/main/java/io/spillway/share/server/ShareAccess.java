@@ -5,6 +5,7 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.share.smb.SmbAddress;
 import io.spillway.share.smb.SmbShares;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferException.Refused;
@@ -39,6 +40,13 @@ public record ShareAccess(AllowedFolders readable, AllowedFolders writable, Allo
     /** @param allowed decides on a folder of this machine */
     public Share open(NamespaceName namespace, Folder folder, AllowedFolders allowed) throws TransferException {
         return folder.isOnSmb() ? new SmbShare(smb.open(namespace, folder.path())) : LocalShare.open(folder, allowed);
+    }
+
+    /** Opens a share to which files may return, by the address that the ledger has. */
+    public Share openRecorded(NamespaceName namespace, String address) throws TransferException {
+        return SmbAddress.isAddress(address)
+                ? new SmbShare(smb.open(namespace, address))
+                : LocalShare.open(putBackDestinations().admit(address, OptionalLong.empty()), putBackDestinations());
     }
 
     public Share openForReading(NamespaceName namespace, Folder folder) throws TransferException {

@@ -22,8 +22,9 @@ record SmbShare(SmbTree tree) implements Share {
     }
 
     @Override
-    public TreeWriter newWriter(Bucket bucket, String source, Throttle throttle, InstantSource clock) {
-        return new SmbTreeWriter(tree, bucket, throttle, clock);
+    public TreeWriter newWriter(Bucket bucket, TreeWriter.FolderObjects folders, String source, Throttle throttle,
+            InstantSource clock) {
+        return new SmbTreeWriter(tree, folders, throttle, clock);
     }
 
     @Override

@@ -38,16 +38,16 @@ final class SmbTreeWriter implements TreeWriter {
     private static final int BLOCK_BYTES = 512 << 10;
 
     private final SmbTree share;
-    private final Bucket bucket;
+    private final FolderObjects folderObjects;
     private final Throttle throttle;
     private final InstantSource clock;
     private final CreatedFolders created = new CreatedFolders();
     /** A new folder takes no files until its draft is closed, and two workers would use the same draft. */
     private final ReadWriteLock folders = new ReentrantReadWriteLock();
 
-    SmbTreeWriter(SmbTree share, Bucket bucket, Throttle throttle, InstantSource clock) {
+    SmbTreeWriter(SmbTree share, FolderObjects folderObjects, Throttle throttle, InstantSource clock) {
         this.share = share;
-        this.bucket = bucket;
+        this.folderObjects = folderObjects;
         this.throttle = throttle;
         this.clock = clock;
     }
@@ -134,12 +134,15 @@ final class SmbTreeWriter implements TreeWriter {
         try {
             if (!hasFolder(folder)) {
                 createFolder(folder.substring(0, folder.lastIndexOf('/', folder.length() - 2) + 1));
-                Optional<ObjectStat> stored = bucket.find(folder);
+                Optional<ObjectStat> stored = folderObjects.find(folder);
                 try (SmbWriter.Draft draft = share.writer().begin(folder)) {
                     draft.publish(stored.map(SmbTreeWriter::attributesOf).orElse(Map.of()), clock.instant(),
                             clock.instant());
                 }
                 created.add(folder);
+                if (stored.isEmpty()) {
+                    created.markUnknown(folder);
+                }
             }
         } finally {
             folders.writeLock().unlock();
@@ -234,6 +237,7 @@ final class SmbTreeWriter implements TreeWriter {
             if (FileAttributes.storedIn(version).filter(FileAttributes::omitsXattrs).isPresent()) {
                 omissions.putIfAbsent(Kind.EXTENDED_ATTRIBUTES, "those beyond 16 KiB, including streams");
             }
+            created.findUnknownAbove(name).ifPresent(detail -> omissions.put(Kind.ACL, detail));
             return omissions;
         }
 

@@ -44,7 +44,7 @@ public final class HexId {
     }
 
     /** Returns the time with which a time-ordered ID begins. */
-    static long epochMilli(String id) {
+    public static long epochMilli(String id) {
         return HexFormat.fromHexDigitsToLong(id, 0, TIME_DIGITS);
     }
 }

@@ -1,0 +1,46 @@
+package io.spillway.share.putback;
+
+import java.io.IOException;
+import java.util.Optional;
+
+import io.spillway.cluster.api.name.Shell;
+import io.spillway.share.free.Quarantine;
+import io.spillway.share.server.Share;
+import io.spillway.transfer.folder.Posix;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the quarantine of a share open from the moment that it is found. Thread-safe. */
+final class QuarantineLookup implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(QuarantineLookup.class);
+
+    private final Share share;
+    private Optional<Quarantine> found = Optional.empty();
+    private boolean unusable;
+
+    QuarantineLookup(Share share) {
+        this.share = share;
+    }
+
+    /** A quarantine that is not private counts as absent, since a user may have filled it. The bucket has its files. */
+    synchronized Optional<Quarantine> find() {
+        try {
+            if (found.isEmpty() && !unusable) {
+                found = Quarantine.find(share);
+            }
+        } catch (IOException e) {
+            unusable = true;
+            LOG.warn("A put-back to {} downloads all files: {}", Shell.quote(share.address()), Posix.reason(e));
+        }
+        return found;
+    }
+
+    @Override
+    public synchronized void close() {
+        try (Quarantine _ = found.orElse(null)) {
+            found = Optional.empty();
+        } catch (IOException _) {
+            // Nothing was written through its descriptors.
+        }
+    }
+}
