@@ -109,15 +109,19 @@ public final class TransferAnswers {
             notes.add("The unchanged objects are read back. For those in a cloud, the provider may bill the download.");
         }
         long free = Math.max(0, job.progress().survey().free());
-        long staying = job.toCopy().bytes() - moves.bytes();
+        // A put-back needs no space for the files in the quarantine.
+        long staying = job.request().putBackPath().isPresent()
+                ? plan.get(Count.FETCHED).bytes()
+                : job.toCopy().bytes() - moves.bytes();
         if (staying > free) {
             warnings.add(job.request().isExport()
-                    ? "The export needs %s, and the folder has %s free.".formatted(new DataSize(staying),
+                    ? "The %s needs %s, and the folder has %s free.".formatted(job.request().kind(),
+                            new DataSize(staying),
                             new DataSize(free))
                     : ("No rule moves %s by age or name, and the local disks can take %s. When they are"
                             + " full, the import"
                             + " waits until a rule makes space.").formatted(new DataSize(staying), new DataSize(free)));
-        } else if (job.toCopy().bytes() > free && job.request().offload().isEmpty()) {
+        } else if (job.toCopy().bytes() > free && !job.request().isExport() && job.request().offload().isEmpty()) {
             notes.add("The local disks can take " + new DataSize(free) + ". Whenever they are full, the import runs the"
                     + " bucket's policy and releases the local copies of what has moved.");
         }
