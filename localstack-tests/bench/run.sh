@@ -46,7 +46,7 @@ provide() {
   PATH=$programs/bin:$PATH
 }
 
-if [[ " $* " =~ [\ ,=](line|LINE|protect|PROTECT)[\ ,] && ! ($* == *--minio* && $* == *--rclone*) ]] \
+if [[ " $* " =~ [\ ,=](line|LINE|protect|PROTECT|shares|SHARES)[\ ,] && ! ($* == *--minio* && $* == *--rclone*) ]] \
   || [[ " $* " =~ [\ ,=](tree|TREE|recovery|RECOVERY)[\ ,] && $* != *--minio* ]]; then
   provide minio-server=2025.01.20.14.49.07 rclone=1.73.3
 fi

@@ -20,7 +20,7 @@ import io.spillway.bench.cloud.LongLine;
 /** Compares every kind of transfer with rclone across a simulated WAN. Each workload gets fresh servers. */
 record LineTransfers(Testbed bed, LineOptions options, Path minio, Path rclone,
         Optional<Path> profiler) implements Scenario {
-    private static final List<String> TUNED = List.of("--transfers", "64", "--checkers", "64",
+    static final List<String> TUNED = List.of("--transfers", "64", "--checkers", "64",
             "--multi-thread-streams", "12", "--s3-upload-concurrency", "12");
 
     @Override

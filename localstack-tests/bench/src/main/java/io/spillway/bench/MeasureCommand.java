@@ -43,6 +43,8 @@ final class MeasureCommand implements Callable<Integer> {
         LINE,
         /** A real tree to the cloud and back, beside restic; only if asked for. */
         TREE,
+        /** Offload, free-source and put-back on a local disk and over SMB, beside rclone; only if asked for. */
+        SHARES,
         /** History, continuous protection, rollback and restore; only if asked for. */
         PROTECT,
         /** The time from an empty machine to the first file, beside restic; only if asked for. */
@@ -93,6 +95,8 @@ final class MeasureCommand implements Callable<Integer> {
     @Mixin
     private TreeOptions tree = new TreeOptions();
     @Mixin
+    private ShareTransfers.Options shares = new ShareTransfers.Options();
+    @Mixin
     private RecoveryOptions recovery = new RecoveryOptions();
     @Option(names = "--protect-rows", split = ",",
             description = "for the part PROTECT: some of ${COMPLETION-CANDIDATES}; default: all")
@@ -107,11 +111,11 @@ final class MeasureCommand implements Callable<Integer> {
             description = "for the parts EARLIER and RECOVERY: ./spillway of a checkout that was built")
     private Optional<Path> earlier = Optional.empty();
     @Option(names = "--rclone", defaultValue = "rclone",
-            description = "for the part LINE: the program; default: ${DEFAULT-VALUE}")
+            description = "for the parts LINE and SHARES: the program; default: ${DEFAULT-VALUE}")
     private Path rclone = Path.of("");
 
     @Option(names = "--minio", defaultValue = "minio",
-            description = "for the parts MINIO, LINE, TREE and PROTECT: the server program; default: ${DEFAULT-VALUE}")
+            description = "for the parts MINIO, LINE, TREE, SHARES and PROTECT: the server program; default: ${DEFAULT-VALUE}")
     private Path minio = Path.of("");
 
     @Option(names = "--nodes", defaultValue = "3",
@@ -135,7 +139,7 @@ final class MeasureCommand implements Callable<Integer> {
     private int seconds;
     @Option(names = "--objects",
             description = "number of objects; default: 100000 for MANY and SITES, 20000 for REPAIR, 1000000 for SOAK"
-                    + " and SURVEY, 10000000 for POLICY, HUGE and ARCHIVE")
+                    + " and SURVEY, 10000 for SHARES, 10000000 for POLICY, HUGE and ARCHIVE")
     private Optional<Long> objects = Optional.empty();
     @Option(names = "--large", defaultValue = "5GiB", description = "the large object; default: ${DEFAULT-VALUE}")
     private Size large = new Size(0);
@@ -213,6 +217,8 @@ final class MeasureCommand implements Callable<Integer> {
             case USERS -> new TieringUnderLoad(bed, moved.orElse(50_000L), Duration.ofSeconds(seconds));
             case LINE -> new LineTransfers(line.smallProfile ? bed.small() : bed, line, minio, rclone, tree.profiler);
             case TREE -> new TreeTransfers(line.smallProfile ? bed.small() : bed, tree, line, minio);
+            case SHARES -> new ShareTransfers(line.smallProfile ? bed.small() : bed, shares,
+                    Math.toIntExact(objects.orElse(10_000L)), line, tree, minio, rclone);
             case PROTECT -> new Protection(bed, line.shape(), minio, protectRows, protectObjects,
                     Duration.ofSeconds(protectSeconds));
             case RECOVERY -> new Recovery(bed, recovery, line.shape(), minio, tree.restic,

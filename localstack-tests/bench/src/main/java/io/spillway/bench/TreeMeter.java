@@ -16,17 +16,17 @@ import io.spillway.bench.cloud.LongLine;
 /** Measures whole commands with a final {@code sync}. The line is long only meanwhile. */
 record TreeMeter(LongLine line, LongLine.Shape shape, TlsMinio cloud, TreeOptions options) {
     static final List<String> COLUMNS = Stream.concat(Stream.of(Counter.values()).map(counter -> counter.column),
-            Stream.of("CPU ms/object", "x restic")).toList();
+            Stream.of("CPU ms/object", "x restic", "x rclone's time")).toList();
     private static final double MIB = 1 << 20;
 
     enum Counter {
         /** The elapsed time. */
         SECONDS("s"),
-        /** The CPU time of restic, or of the node and its commands. */
+        /** The CPU time of the other program, or of the node and its commands. */
         CPU("CPU s"),
         /** The share of that which the node took. */
         NODE_CPU("node CPU s"),
-        /** The peak resident memory of restic or the node. */
+        /** The peak resident memory of the other program or the node. */
         PEAK("peak MiB"),
         UP("MiB up"),
         DOWN("MiB down"),
@@ -34,7 +34,7 @@ record TreeMeter(LongLine line, LongLine.Shape shape, TlsMinio cloud, TreeOption
         REQUESTS("requests/object"),
         COMMANDS("log commands/object"),
         STATEMENTS("SQL statements/object"),
-        /** The system calls of restic or the node. */
+        /** The system calls of the other program or the node. */
         SYSTEM_CALLS("system calls/object");
 
         private final String column;
