@@ -159,7 +159,7 @@ public final class FolderImport implements Transfer {
     public FolderWalk walk(String after, Excludes excludes) throws TransferException {
         try {
             topFolder = readTopFolder().withoutOversizedAcls();
-            return new FolderWalk(tree, after, excludes, FolderWalk.BATCH);
+            return new FolderWalk(tree, after, excludes, FolderWalk.NAME_BYTES);
         } catch (IOException e) {
             throw new TransferException.Unreachable(unreadable(e));
         }

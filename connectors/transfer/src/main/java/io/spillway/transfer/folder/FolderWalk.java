@@ -24,14 +24,15 @@ import io.spillway.transfer.ShareNames;
 
 /**
  * Walks a tree depth first, each folder in the order of its names, so that one name is enough to resume. Follows no
- * symbolic link. A huge folder is read several times, for one batch of names each, which keeps memory flat.
+ * symbolic link. A folder is listed once, unless its {@linkplain SortedNames packed names} exceed the bound on memory;
+ * it is then listed again for each further batch of names.
  *
  * <p>Each call to a share takes a round trip. So whenever the next entry is unknown, the walk examines all unknown
  * entries of a window in parallel. The contents of the folders among them join the window for the next round.
  */
 public final class FolderWalk {
-    /** About 10 MB while a batch is selected. */
-    public static final int BATCH = 100_000;
+    /** The memory for the names of one folder. In a heap of 320 MiB, it holds about three million numbered names. */
+    public static final int NAME_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 10, 1 << 20, 256 << 20);
     private static final int WINDOW = 2048;
     /** The names that one round may read from folders ahead; about 2 MB for each level of the tree. */
     private static final int NAMES_AHEAD = 20_000;
@@ -42,7 +43,7 @@ public final class FolderWalk {
 
     private final Excludes excludes;
     private final FileTree tree;
-    private final int batch;
+    private final int nameBytes;
     /** The remaining steps, in walk order. */
     private final Deque<Step> steps = new ArrayDeque<>();
 
@@ -64,14 +65,14 @@ public final class FolderWalk {
      * @param after the name of an entry of an earlier walk; empty for the beginning
      * @param own folders not to enter
      */
-    public FolderWalk(Path root, String after, Excludes excludes, Set<Path> own, int batch) throws IOException {
-        this(new LocalTree(root, own), after, excludes, batch);
+    public FolderWalk(Path root, String after, Excludes excludes, Set<Path> own, int nameBytes) throws IOException {
+        this(new LocalTree(root, own), after, excludes, nameBytes);
     }
 
-    public FolderWalk(FileTree tree, String after, Excludes excludes, int batch) throws IOException {
+    public FolderWalk(FileTree tree, String after, Excludes excludes, int nameBytes) throws IOException {
         this.excludes = excludes;
         this.tree = tree;
-        this.batch = batch;
+        this.nameBytes = nameBytes;
         steps.push(new Level("", after, () -> true));
     }
 
@@ -108,7 +109,7 @@ public final class FolderWalk {
         List<Visit> window = takeWindow();
         List<Visit> unknown = window.stream().filter(visit -> !visit.examined && !visit.postponed).toList();
         AtomicInteger next = new AtomicInteger();
-        AtomicInteger namesLeft = new AtomicInteger(Math.min(NAMES_AHEAD, batch));
+        AtomicInteger namesLeft = new AtomicInteger(Math.min(NAMES_AHEAD, nameBytes));
         Runnable worker = () -> {
             while (namesLeft.get() > 0) {
                 int index = next.getAndIncrement();
@@ -233,8 +234,6 @@ public final class FolderWalk {
         private final String resumeBelow;
         private Iterator<String> names;
         private String last = "";
-        /** The last name of a batch that does not hold all remaining names. */
-        private String ceiling = "";
         private boolean more;
         private boolean empty = true;
 
@@ -249,27 +248,19 @@ public final class FolderWalk {
 
         /** Reads the next batch of names in sorted order. */
         private Iterator<String> read(BooleanSupplier mayReadName) throws IOException {
-            List<String> smallest = new ArrayList<>();
-            ceiling = "";
+            var smallest = new SortedNames(nameBytes);
             tree.list(prefix, name -> {
                 if (!mayReadName.getAsBoolean()) {
                     throw new IOException("the folder is too large to be read ahead");
                 }
                 empty = false;
-                if (name.compareTo(last) > 0 && name.compareTo(resumeAt) >= 0
-                        && (ceiling.isEmpty() || name.compareTo(ceiling) < 0)) {
+                if (name.compareTo(last) > 0 && name.compareTo(resumeAt) >= 0) {
                     smallest.add(name);
-                }
-                if (smallest.size() > batch + batch / 2) {
-                    smallest.sort(null);
-                    smallest.subList(batch, smallest.size()).clear();
-                    ceiling = smallest.getLast();
                 }
                 return true;
             });
-            more = !ceiling.isEmpty();
-            smallest.sort(null);
-            return smallest.iterator();
+            more = smallest.hasDroppedNames();
+            return smallest.finish();
         }
     }
 }

@@ -1,18 +1,24 @@
 package io.spillway.transfer.folder;
 
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 
 import io.spillway.transfer.Excludes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -36,6 +42,31 @@ class FolderWalkTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"300000,1,1", "20000,2,20"})
+    void aHugeFolderIsListedOnceIfItsPackedNamesFit(int nameBytes, int leastListings, int mostListings)
+            throws IOException {
+        // As strings, these names would take 2 MB.
+        List<String> sorted = IntStream.range(0, 30_000).mapToObj("IMG_\uD83D\uDCF7%07d"::formatted).toList();
+        List<String> listed = new ArrayList<>(sorted);
+        Collections.shuffle(listed, new Random(1));
+        var listings = new AtomicInteger();
+        var file = new FileStatus(FileStatus.FILE, 0, 0, 0, Instant.EPOCH, Instant.EPOCH, Instant.EPOCH);
+        var tree = (FileTree) Proxy.newProxyInstance(FileTree.class.getClassLoader(), new Class<?>[]{FileTree.class},
+                (_, method, arguments) -> {
+                    if (method.getName().equals("list")) {
+                        listings.incrementAndGet();
+                        for (String name : listed) {
+                            var _ = ((FileTree.NameVisitor) arguments[1]).visit(name);
+                        }
+                    }
+                    return file;
+                });
+
+        assertThat(rest(new FolderWalk(tree, "", new Excludes(List.of()), nameBytes))).isEqualTo(sorted);
+        assertThat(listings.get()).isBetween(leastListings, mostListings);
+    }
+
     @Test
     void aCursorOutlivesItsFile() throws IOException {
         create("a/1", "c/1");
@@ -55,7 +86,7 @@ class FolderWalkTest {
     @Test
     void aFolderThatWasAwayWhileTheWalkLookedAheadIsNotSkipped() throws IOException {
         create("a", "b/1");
-        FolderWalk walk = new FolderWalk(root, "", new Excludes(List.of()), Set.of(), FolderWalk.BATCH);
+        FolderWalk walk = new FolderWalk(root, "", new Excludes(List.of()), Set.of(), FolderWalk.NAME_BYTES);
         Files.move(root.resolve("b"), root.resolve("away"));
         assertThat(walk.next().orElseThrow().name()).isEqualTo("a");
 
@@ -86,10 +117,10 @@ class FolderWalkTest {
         }
     }
 
-    /** Batches of two names leave no room for reading folders ahead, so both ways are compared. */
+    /** Two bytes hold one name at a time, and leave no room for reading folders ahead, so both ways are compared. */
     private List<String> walk(String after, List<String> excludes) throws IOException {
         List<String> names = rest(new FolderWalk(root, after, new Excludes(excludes), Set.of(), 2));
-        assertThat(rest(new FolderWalk(root, after, new Excludes(excludes), Set.of(), FolderWalk.BATCH)))
+        assertThat(rest(new FolderWalk(root, after, new Excludes(excludes), Set.of(), FolderWalk.NAME_BYTES)))
                 .isEqualTo(names);
         return names;
     }

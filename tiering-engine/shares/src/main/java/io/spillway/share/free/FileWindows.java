@@ -36,12 +36,12 @@ final class FileWindows {
     /** Lists the files whose removal frees space. Folders, links and empty files always stay. */
     static FileWindows ofShare(FileTree tree, String after, Excludes excludes, Throttle throttle)
             throws IOException {
-        return new FileWindows(new FolderWalk(tree, after, excludes, FolderWalk.BATCH),
+        return new FileWindows(new FolderWalk(tree, after, excludes, FolderWalk.NAME_BYTES),
                 status -> status.type() == FileStatus.FILE && status.size() > 0, throttle);
     }
 
     static FileWindows ofQuarantine(ShareFolder job, String after, Throttle throttle) throws IOException {
-        return new FileWindows(new FolderWalk(job.tree(), after, new Excludes(List.of()), FolderWalk.BATCH),
+        return new FileWindows(new FolderWalk(job.tree(), after, new Excludes(List.of()), FolderWalk.NAME_BYTES),
                 status -> status.type() != FileStatus.FOLDER, throttle);
     }
 

@@ -258,7 +258,7 @@ public final class LedgerMigration {
         String top = path.isEmpty() ? "" : path + "/";
         readNote(top, findings);
         var walk = new FolderWalk(start, "", new Excludes(List.of()).excludingSnapshotFolders(),
-                jobs.access().readable().ownFolders(), FolderWalk.BATCH);
+                jobs.access().readable().ownFolders(), FolderWalk.NAME_BYTES);
         for (Optional<FolderWalk.Entry> entry = walk.next(); entry.isPresent(); entry = walk.next()) {
             throttle.throwIfStopped();
             if (entry.get() instanceof FolderWalk.Entry.Found found && found.status().type() == FileStatus.FOLDER) {
