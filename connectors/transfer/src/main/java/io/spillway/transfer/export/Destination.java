@@ -189,9 +189,7 @@ final class Destination {
     }
 
     private String relativeName(Path folder) {
-        return folder.equals(root)
-                ? ""
-                : relativeName(Objects.requireNonNull(folder.getParent())) + FileNames.name(folder) + "/";
+        return FileNames.text(Path.of("/").resolve(root.relativize(folder))).substring(1) + "/";
     }
 
     private void create(OpenFolder parent, Path folder, Optional<ExportedFile> stored, ExportedFile file)

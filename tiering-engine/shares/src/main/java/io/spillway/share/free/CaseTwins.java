@@ -2,6 +2,8 @@ package io.spillway.share.free;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -20,8 +22,19 @@ import io.spillway.transfer.folder.FileTree;
  */
 final class CaseTwins {
     private final FileTree tree;
-    /** The hashes that occur twice in the last folder, and in each folder above it. */
-    private final Map<String, Set<Long>> twins = new HashMap<>();
+    /** The last folder and those above it. A walk asks for the folders in order. */
+    private final Deque<Folder> chain = new ArrayDeque<>();
+
+    /**
+     * @param repeated the hashes that occur twice among the folder's names
+     * @param twin the first part of the folder's own path that has a twin
+     */
+    private record Folder(String path, Set<Long> repeated, Optional<String> twin) {
+        Optional<String> findTwinIn(String entry) {
+            return twin
+                    .or(() -> Optional.of(entry).filter(_ -> repeated.contains(hash(entry.substring(path.length())))));
+        }
+    }
 
     CaseTwins(FileTree tree) {
         this.tree = tree;
@@ -29,20 +42,18 @@ final class CaseTwins {
 
     /** Returns the first part of a path, given from the root, that has a twin. */
     Optional<String> findTwinIn(String name) throws IOException {
-        twins.keySet().removeIf(folder -> !name.startsWith(folder));
-        String folder = "";
-        for (String segment : name.split("/", -1)) {
-            Set<Long> repeated = twins.get(folder);
-            if (repeated == null) {
-                repeated = findRepeatedHashes(folder);
-                twins.put(folder, repeated);
-            }
-            if (repeated.contains(hash(segment))) {
-                return Optional.of(folder + segment);
-            }
-            folder += segment + "/";
+        if (chain.isEmpty()) {
+            chain.push(new Folder("", findRepeatedHashes(""), Optional.empty()));
         }
-        return Optional.empty();
+        while (!name.startsWith(chain.element().path)) {
+            chain.pop();
+        }
+        for (int end = name.indexOf('/', chain.element().path.length()); end >= 0; end = name.indexOf('/', end + 1)) {
+            String path = name.substring(0, end + 1);
+            Optional<String> twin = chain.element().findTwinIn(name.substring(0, end));
+            chain.push(new Folder(path, twin.isPresent() ? Set.of() : findRepeatedHashes(path), twin));
+        }
+        return chain.element().findTwinIn(name);
     }
 
     /** The hashes of a million names take 8 MB. */

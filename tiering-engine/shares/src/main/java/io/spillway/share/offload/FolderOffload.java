@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -212,7 +213,7 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
             this.rules = selection.rules(FolderOffload.this::loadRules);
             this.walk = copier.walk(after, excludes);
             this.copying = copying;
-            for (String parent : parentsOf(after)) {
+            for (String parent : parentsOf(after, "")) {
                 if (findObject(parent).isEmpty()) {
                     break;
                 }
@@ -286,11 +287,9 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
         }
 
         private void addParents(String name) throws TransferException {
-            for (String parent : parentsOf(name)) {
-                if (!listed.startsWith(parent)) {
-                    ready.add(folderItem(parent));
-                    listed = parent;
-                }
+            for (String parent : parentsOf(name, listed)) {
+                ready.add(folderItem(parent));
+                listed = parent;
             }
         }
 
@@ -314,8 +313,10 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
         return key.isPresent() ? bucket.current(key.get()) : Optional.empty();
     }
 
-    private static List<String> parentsOf(String name) {
-        return IntStream.range(0, name.length()).filter(i -> name.charAt(i) == '/')
+    /** Returns the folders above a name from the top, except the known folder and those above that. */
+    static List<String> parentsOf(String name, String known) {
+        int common = Arrays.mismatch(name.toCharArray(), known.toCharArray());
+        return IntStream.range(common < 0 ? name.length() : common, name.length()).filter(i -> name.charAt(i) == '/')
                 .mapToObj(i -> name.substring(0, i + 1)).toList();
     }
 

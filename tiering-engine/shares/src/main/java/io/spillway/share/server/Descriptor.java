@@ -18,6 +18,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -134,7 +135,46 @@ public final class Descriptor implements ShareFolder, ShareFolder.OpenFile {
         }
     }
 
+    /** Takes the same few system calls at any depth, and a few more for each folder that it creates. */
     private Descriptor descend(String relative, boolean creates) throws IOException {
+        Optional<Descriptor> existing = tryOpenAtOnce(relative);
+        if (existing.isPresent()) {
+            return existing.get();
+        }
+        int lastSlash = relative.lastIndexOf('/', relative.length() - 2);
+        if (creates && lastSlash > 0) {
+            try (Descriptor parent = descend(relative.substring(0, lastSlash), creates)) {
+                return parent.descendStepwise(relative.substring(lastSlash + 1), creates);
+            }
+        }
+        return descendStepwise(relative, creates);
+    }
+
+    /** Opens a folder by its whole path. If the kernel then reports that very path, it has followed no link. */
+    private Optional<Descriptor> tryOpenAtOnce(String relative) {
+        if (relative.lastIndexOf('/', relative.length() - 2) <= 0 || relative.contains("\0")) {
+            return Optional.empty();
+        }
+        Path absolute = FileNames.path("/" + relative);
+        Path below = absolute.subpath(0, absolute.getNameCount());
+        try {
+            var folder = new Descriptor(handle.resolve(below), openedAt.resolve(below), O_DIRECTORY);
+            boolean isInPlace = false;
+            try {
+                isInPlace = Files.readSymbolicLink(folder.handle).equals(folder.openedAt);
+            } finally {
+                if (!isInPlace) {
+                    folder.close();
+                }
+            }
+            return isInPlace ? Optional.of(folder) : Optional.empty();
+        } catch (IOException _) {
+            // The stepwise descent finds the cause.
+            return Optional.empty();
+        }
+    }
+
+    private Descriptor descendStepwise(String relative, boolean creates) throws IOException {
         Descriptor folder = new Descriptor(handle.resolve("."), openedAt, O_DIRECTORY);
         for (String name : Stream.of(relative.split("/", -1)).filter(segment -> !segment.isEmpty()).toList()) {
             try (Descriptor parent = folder) {

@@ -1,0 +1,49 @@
+package io.spillway.share.free;
+
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+import com.sun.management.ThreadMXBean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class CaseTwinsTest {
+    @TempDir
+    private Path root;
+
+    @Test
+    void theFirstPartOfAPathThatHasATwinIsFound() throws IOException {
+        for (String folder : List.of("a/B/c", "a/b/c", "a/b/C", "a/bc/x", "a/bc/X", "a/bc/y", "z")) {
+            Files.createDirectories(root.resolve(folder));
+        }
+        var twins = new CaseTwins(Shares.at(root).tree());
+
+        assertThat(twins.findTwinIn("a/b/c")).contains("a/b");
+        assertThat(twins.findTwinIn("a/bc/x")).contains("a/bc/x");
+        assertThat(twins.findTwinIn("a/bc/y")).isEmpty();
+        assertThat(twins.findTwinIn("z")).isEmpty();
+    }
+
+    /** Each hash of a name allocates the same objects, so the allocated bytes count the hashes. */
+    @Test
+    void theFoldersAboveAFileAreNotHashedAgainForTheNextFile() throws IOException {
+        String deep = "d/".repeat(200);
+        Files.createDirectories(root.resolve(deep));
+
+        assertThat(countAllocatedBytes(deep + "file")).isLessThan(10 * countAllocatedBytes("file"));
+    }
+
+    private long countAllocatedBytes(String name) throws IOException {
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        var twins = new CaseTwins(Shares.at(root).tree());
+        var _ = twins.findTwinIn(name);
+        long before = threads.getCurrentThreadAllocatedBytes();
+        var _ = twins.findTwinIn(name);
+        return threads.getCurrentThreadAllocatedBytes() - before;
+    }
+}
