@@ -144,14 +144,28 @@ public final class Quarantine implements Closeable {
         }
     }
 
+    /** Returns the jobs that have this folder here, newest first, so that its files need not search all jobs. */
+    public List<String> listJobsWith(String folder) throws IOException {
+        List<String> found = new ArrayList<>();
+        for (String job : listJobs()) {
+            try (var _ = jobs.openFolder(job + "/" + folder)) {
+                found.add(job);
+            } catch (NoSuchFileException _) {
+                // The job has no file of this folder.
+            }
+        }
+        return found;
+    }
+
     /**
      * Moves the newest file of this path back into its folder, which must exist, and never replaces anything.
      *
      * @param name relative to the root of the share
+     * @param candidates the jobs that {@link #listJobsWith} names for its folder
      * @return false if no such file is here
      */
-    public boolean takeBack(String name) throws IOException {
-        for (String job : listJobs()) {
+    public boolean takeBack(String name, List<String> candidates) throws IOException {
+        for (String job : candidates) {
             if (takeBack(job, name, /* needsNote= */ false)) {
                 return true;
             }

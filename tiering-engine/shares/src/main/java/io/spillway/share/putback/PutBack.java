@@ -1,5 +1,7 @@
 package io.spillway.share.putback;
 
+import java.util.Map;
+import java.util.HashMap;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -250,9 +252,10 @@ public final class PutBack implements Transfer {
         @Override
         protected void copyTogether() throws TransferException, ObjectStoreException {
             List<ReturningFile> wanted = new ArrayList<>();
+            Map<String, List<String>> prepared = new HashMap<>();
             try {
                 for (ReturningFile file : files) {
-                    if (file.needsContent()) {
+                    if (file.needsContent(prepared)) {
                         wanted.add(file);
                     }
                 }
@@ -293,7 +296,7 @@ public final class PutBack implements Transfer {
         }
 
         private static List<String> foldersOf(List<ReturningFile> files) {
-            return files.stream().map(file -> file.name().substring(0, file.name().lastIndexOf('/') + 1)).distinct()
+            return files.stream().map(ReturningFile::folder).distinct()
                     .toList();
         }
     }

@@ -1,5 +1,7 @@
 package io.spillway.share.putback;
 
+import java.util.List;
+import java.util.HashMap;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Map;
@@ -138,20 +140,37 @@ final class ReturningFile implements Item {
         tally.report(Kind.ARCHIVED, name, "restore it with spillway object recall");
     }
 
-    /** Does all that needs no download, and returns whether the file is still missing. */
-    boolean needsContent() throws IOException, ObjectStoreException {
+    String folder() {
+        return name.substring(0, name.lastIndexOf('/') + 1);
+    }
+
+    /**
+     * Does all that needs no download, and returns whether the file is still missing.
+     *
+     * @param prepared the folders that this batch has created or found, each with the jobs whose quarantines have it
+     */
+    boolean needsContent(Map<String, List<String>> prepared) throws IOException, ObjectStoreException {
         if (returned || entry.find().isPresent()) {
             return false;
         }
-        entry.createFolders();
+        if (entry.type() != FileStatus.FILE) {
+            entry.createFolders();
+            return true;
+        }
         Optional<Quarantine> quarantine = job.quarantine.find();
-        returned = entry.type() == FileStatus.FILE && quarantine.isPresent() && takeBack(quarantine.get());
+        List<String> jobs = prepared.get(folder());
+        if (jobs == null) {
+            entry.createFolders();
+            jobs = quarantine.isPresent() ? quarantine.get().listJobsWith(folder()) : List.of();
+            prepared.put(folder(), jobs);
+        }
+        returned = quarantine.isPresent() && takeBack(quarantine.get(), jobs);
         return !returned;
     }
 
-    private boolean takeBack(Quarantine quarantine) throws IOException {
+    private boolean takeBack(Quarantine quarantine, List<String> jobs) throws IOException {
         try {
-            if (!quarantine.takeBack(name)) {
+            if (!quarantine.takeBack(name, jobs)) {
                 return false;
             }
         } catch (NoSuchFileException _) {
@@ -172,7 +191,7 @@ final class ReturningFile implements Item {
     }
 
     private void returnAlone() throws IOException, TransferException, ObjectStoreException {
-        if (!needsContent()) {
+        if (!needsContent(new HashMap<>())) {
             return;
         }
         try (ObjectContent content = job.bucket.openVersion(version); TreeWriter.Batch batch = job.writer.begin(1)) {

@@ -147,16 +147,25 @@ class QuarantineTest {
     }
 
     @Test
+    void onlyTheJobsThatHaveAFolderAreSearchedForItsFiles() throws IOException {
+        var _ = moveIn();
+        quarantine.openJob("other").close();
+
+        assertThat(quarantine.listJobsWith("a/")).containsExactly("job");
+        assertThat(quarantine.listJobsWith("b/")).isEmpty();
+    }
+
+    @Test
     void takingBackReplacesNothingAndFinishesWhatACrashLeftLinked() throws IOException {
         Path moved = moveIn();
         Path place = Files.writeString(root.resolve("a/file"), "new");
-        assertThatThrownBy(() -> quarantine.takeBack("a/file")).isInstanceOf(FileAlreadyExistsException.class);
-        assertThatThrownBy(() -> quarantine.takeBack("../../a/file")).hasMessageContaining("not the name of a file");
+        assertThatThrownBy(() -> takeBack("a/file")).isInstanceOf(FileAlreadyExistsException.class);
+        assertThatThrownBy(() -> takeBack("../../a/file")).hasMessageContaining("not the name of a file");
         assertThat(place).hasContent("new");
 
         Files.delete(place);
         Files.createLink(place, moved);
-        assertThat(quarantine.takeBack("a/file")).isTrue();
+        assertThat(takeBack("a/file")).isTrue();
         assertThat(moved).doesNotExist();
         assertThat(place).hasContent("old");
 
@@ -305,7 +314,7 @@ class QuarantineTest {
         Files.delete(root);
         Files.move(unmounted, root);
 
-        assertThat(quarantine.takeBack("a/file")).isTrue();
+        assertThat(takeBack("a/file")).isTrue();
         watch.check(List.of());
         assertThat(alarms.activeAlarms()).isEmpty();
         assertThat(jobs.list().getFirst().progress().get(FreeProgress.Total.QUARANTINED)).isEqualTo(Tally.Amount.NONE);
@@ -390,5 +399,9 @@ class QuarantineTest {
         assertThat(examination.conclude(none, true).assess(Instant.now()).unmet()).contains(ShareClaims.READS_RECORDED);
         assertThat(examination.conclude(none, false).assess(Instant.now()).unmet()).as("there was no probe")
                 .containsExactly(ShareClaims.ATTRIBUTES_RESTORABLE);
+    }
+
+    private boolean takeBack(String name) throws IOException {
+        return quarantine.takeBack(name, quarantine.listJobsWith(CheckedFile.folderOf(name)));
     }
 }
