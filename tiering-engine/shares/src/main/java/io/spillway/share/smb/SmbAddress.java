@@ -21,8 +21,7 @@ public record SmbAddress(String server, int port, String share, String path) {
     private static final Pattern FORM = Pattern
             .compile("(?i)smb://([a-z0-9._-]{1,253}|\\[[0-9a-f:.]{2,45}])(?::([1-9]\\d{0,4}))?/+([^/].*)");
     /** A colon would name a stream, and a backslash another folder. */
-    private static final Pattern ILLEGAL_SEGMENT = Pattern.compile("\\.\\.?|.*[\\\\:*?\"<>|\\p{Cntrl}].*",
-            Pattern.DOTALL);
+    private static final String ILLEGAL_CHARACTERS = "\\:*?\"<>|";
 
     public static boolean isAddress(String text) {
         return text.regionMatches(/* ignoreCase= */ true, 0, SCHEME, 0, SCHEME.length());
@@ -45,7 +44,13 @@ public record SmbAddress(String server, int port, String share, String path) {
     }
 
     static boolean isLegalName(String segment) {
-        return !segment.isEmpty() && !ILLEGAL_SEGMENT.matcher(segment).matches();
+        for (int i = 0; i < segment.length(); i++) {
+            char each = segment.charAt(i);
+            if (each < ' ' || each == 0x7F || ILLEGAL_CHARACTERS.indexOf(each) >= 0) {
+                return false;
+            }
+        }
+        return !segment.isEmpty() && !segment.equals(".") && !segment.equals("..");
     }
 
     @Override

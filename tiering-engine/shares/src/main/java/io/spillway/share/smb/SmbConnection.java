@@ -1,6 +1,7 @@
 package io.spillway.share.smb;
 
 import java.io.IOException;
+import java.net.Socket;
 import java.net.UnknownHostException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
@@ -21,6 +22,7 @@ import com.hierynomus.mssmb2.SMB2Dialect;
 import com.hierynomus.mssmb2.SMB2Packet;
 import com.hierynomus.mssmb2.SMB3EncryptionCipher;
 import com.hierynomus.mssmb2.SMBApiException;
+import com.hierynomus.protocol.commons.socket.ProxySocketFactory;
 import com.hierynomus.security.AEADBlockCipher;
 import com.hierynomus.security.SecurityException;
 import com.hierynomus.security.bc.BCSecurityProvider;
@@ -80,22 +82,38 @@ final class SmbConnection implements AutoCloseable {
 
     /** The JDK's AES-GCM uses the processor's instructions. The JDK lacks the other algorithms of SMB. */
     private static final class Ciphers extends BCSecurityProvider {
+        /** smbj asks for a cipher for each message, and creating one costs more than a small message's encryption. */
+        private static final ThreadLocal<AEADBlockCipher> GCM = ThreadLocal.withInitial(() -> {
+            try {
+                return new JceSecurityProvider()
+                        .getAEADBlockCipher(SMB3EncryptionCipher.AES_128_GCM.getAlgorithmName());
+            } catch (SecurityException e) {
+                throw new IllegalStateException("the JDK lacks AES-GCM", e);
+            }
+        });
+
         @Override
         public AEADBlockCipher getAEADBlockCipher(String name) {
-            try {
-                return name.equals(SMB3EncryptionCipher.AES_128_GCM.getAlgorithmName())
-                        ? new JceSecurityProvider().getAEADBlockCipher(name)
-                        : super.getAEADBlockCipher(name);
-            } catch (SecurityException e) {
-                throw new IllegalStateException("the JDK lacks " + name, e);
-            }
+            return name.equals(SMB3EncryptionCipher.AES_128_GCM.getAlgorithmName())
+                    ? GCM.get()
+                    : super.getAEADBlockCipher(name);
+        }
+    }
+
+    /** Nagle's algorithm would hold each request until the server has acknowledged the one before. */
+    private static final class NoDelaySockets extends ProxySocketFactory {
+        @Override
+        public Socket createSocket(String host, int port) throws IOException {
+            Socket socket = super.createSocket(host, port);
+            socket.setTcpNoDelay(true);
+            return socket;
         }
     }
 
     SmbConnection(SmbAddress address, SmbCredentials credentials) throws IOException {
         SmbConfig config = SmbConfig.builder().withSigningRequired(true).withEncryptData(true)
                 .withSecurityProvider(new Ciphers()).withAuthenticators(List.of(new NtlmAuthenticator.Factory()))
-                .withTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).build();
+                .withSocketFactory(new NoDelaySockets()).withTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).build();
         try {
             connection = new SMBClient(config).connect(address.server(), address.port());
         } catch (IOException | SMBRuntimeException e) {

@@ -146,7 +146,8 @@ public final class SmbTree implements FileTree {
     }
 
     private static boolean isAt(String path, SmbHandle.Details details) {
-        return details.path().isEmpty() || details.path().replaceFirst("^\\\\", "").equalsIgnoreCase(path);
+        return details.path().isEmpty()
+                || details.path().substring(details.path().startsWith("\\") ? 1 : 0).equalsIgnoreCase(path);
     }
 
     @Override
