@@ -173,8 +173,8 @@ public final class Quarantine implements Closeable {
         return false;
     }
 
-    public boolean holds(String name) throws IOException {
-        return listJobs().stream().anyMatch(job -> jobs.tree().exists(job + "/" + name));
+    public boolean holds(String name, List<String> candidates) {
+        return candidates.stream().anyMatch(job -> jobs.tree().exists(job + "/" + name));
     }
 
     /** Moves a file back without an operator's order, and so only into the folder that it came from. */

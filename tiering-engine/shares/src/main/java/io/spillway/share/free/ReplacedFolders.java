@@ -1,10 +1,12 @@
 package io.spillway.share.free;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.spillway.cluster.api.name.HexId;
@@ -29,6 +31,11 @@ public final class ReplacedFolders {
     private final Share share;
     private final ShareLedger ledger;
     private final Map<List<String>, Optional<String>> byFolderAndJob = new ConcurrentHashMap<>();
+    /** The folders that have passed with all above them, so that a deep tree is not examined again at each level. */
+    private final Set<Examination> passed = ConcurrentHashMap.newKeySet();
+
+    /** @param hasNote whether the folder of the freed file, which is this one or below it, has its note */
+    private record Examination(String folder, Instant freed, boolean hasNote) {}
 
     public ReplacedFolders(Share share, ShareLedger ledger) {
         this.share = share;
@@ -56,12 +63,25 @@ public final class ReplacedFolders {
     }
 
     /** The permissions of a folder may change, so they count only where its age or its lack of a note raises doubt. */
-    private Optional<String> examine(String parent, Instant freed) throws IOException, ObjectStoreException {
+    Optional<String> examine(String parent, Instant freed) throws IOException, ObjectStoreException {
         boolean hasNote = share.tree().exists(parent + ShareNames.NOTE);
-        ShareFolder above = share.openRoot();
+        if (passed.size() >= MAX_REMEMBERED) {
+            passed.clear();
+        }
+        String start = parent;
+        do {
+            start = CheckedFile.folderOf(start.substring(0, start.length() - 1));
+        } while (!start.isEmpty() && !passed.contains(new Examination(start, freed, hasNote)));
+        ShareFolder above;
+        try (ShareFolder root = share.openRoot()) {
+            above = root.openFolder(start);
+        } catch (NoSuchFileException _) {
+            // The folder was deleted after it had passed, and the put-back creates it again.
+            return Optional.empty();
+        }
         try {
-            var path = new StringBuilder();
-            for (String segment : parent.substring(0, parent.length() - 1).split("/", -1)) {
+            var path = new StringBuilder(start);
+            for (String segment : parent.substring(start.length(), parent.length() - 1).split("/", -1)) {
                 String folder = path.append(segment).append('/').toString();
                 FileStatus status = above.has(segment) ? above.stat(segment) : null;
                 if (status == null || status.type() != FileStatus.FOLDER) {
@@ -74,6 +94,7 @@ public final class ReplacedFolders {
                 if (!isSame && hasOtherPermissions(folder, status, freed)) {
                     return Optional.of(folder);
                 }
+                passed.add(new Examination(folder, freed, hasNote));
                 ShareFolder left = above;
                 above = left.openFolder(segment);
                 left.close();

@@ -66,12 +66,18 @@ public record ShareLedger(FreeJobs jobs, ContainerName bucket, String prefix, St
     }
 
     /**
-     * Returns whether the job that made the entry may not have moved its file yet, or holds it in a quarantine that is
-     * not at this root.
+     * Returns a test of whether the job that made a version's entry may not have moved its file yet, or holds it in a
+     * quarantine that is not at this root. The test reads each job once, so it serves one batch on one thread.
      */
-    public boolean isLeaving(ObjectStat version) {
-        return entryOf(version).flatMap(entry -> jobs.find(entry.job())).filter(job -> !job.state().isOver()
-                && (job.progress().phase().compareTo(FreeProgress.Phase.VERIFY) <= 0
+    public Predicate<ObjectStat> newLeavingTest() {
+        Map<String, Boolean> byJob = new HashMap<>();
+        return version -> entryOf(version).filter(entry -> byJob.computeIfAbsent(entry.job(), this::mayHoldFiles))
+                .isPresent();
+    }
+
+    private boolean mayHoldFiles(String id) {
+        return jobs.find(id).filter(job -> !job.state().isOver()
+                && (job.progress().phase() == FreeProgress.Phase.VERIFY
                         || !job.request().folder().path().equals(address)))
                 .isPresent();
     }
@@ -256,8 +262,9 @@ public record ShareLedger(FreeJobs jobs, ContainerName bucket, String prefix, St
         VersionScan scan = VersionScan.inFolder(jobs.store, bucket, prefix + folder, "",
                 version -> entryOf(version.stat()).filter(entry -> !entry.doubtful()).isPresent());
         while (scan.hasNext()) {
+            Predicate<ObjectStat> isLeaving = newLeavingTest();
             for (ObjectStat version : load(scan.nextPage().stream().map(List::getFirst).toList())) {
-                if (isLeaving(version) || !isBack(tree, version)) {
+                if (isLeaving.test(version) || !isBack(tree, version)) {
                     return true;
                 }
             }

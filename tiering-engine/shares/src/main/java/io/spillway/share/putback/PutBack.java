@@ -1,17 +1,18 @@
 package io.spillway.share.putback;
 
-import java.util.Map;
-import java.util.HashMap;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.Shell;
@@ -280,8 +281,9 @@ public final class PutBack implements Transfer {
         @Override
         public void compare(Tally tally) throws TransferException, ObjectStoreException {
             super.compare(tally);
+            Predicate<ObjectStat> isLeaving = ledger.newLeavingTest();
             List<ReturningFile> back = files.stream()
-                    .filter(file -> file.isWhole() && !ledger.isLeaving(file.version())).toList();
+                    .filter(file -> file.isWhole() && !isLeaving.test(file.version())).toList();
             try {
                 for (String folder : foldersOf(back)) {
                     writer.sync(folder);

@@ -1,7 +1,10 @@
 package io.spillway.share.putback;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.share.free.Quarantine;
@@ -14,7 +17,10 @@ import org.slf4j.LoggerFactory;
 final class QuarantineLookup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(QuarantineLookup.class);
 
+    private static final int MAX_REMEMBERED_FOLDERS = 1000;
+
     private final Share share;
+    private final Map<String, List<String>> jobsByFolder = new ConcurrentHashMap<>();
     private Optional<Quarantine> found = Optional.empty();
     private boolean unusable;
 
@@ -33,6 +39,23 @@ final class QuarantineLookup implements AutoCloseable {
             LOG.warn("A put-back to {} downloads all files: {}", Shell.quote(share.address()), Posix.reason(e));
         }
         return found;
+    }
+
+    /** Serves the plan, which may overlook a job that has just begun to free the folder. */
+    boolean seemsToHold(String folder, String name) throws IOException {
+        Quarantine quarantine = find().orElse(null);
+        if (quarantine == null) {
+            return false;
+        }
+        List<String> jobs = jobsByFolder.get(folder);
+        if (jobs == null) {
+            jobs = quarantine.listJobsWith(folder);
+            if (jobsByFolder.size() >= MAX_REMEMBERED_FOLDERS) {
+                jobsByFolder.clear();
+            }
+            jobsByFolder.put(folder, jobs);
+        }
+        return quarantine.holds(name, jobs);
     }
 
     @Override

@@ -1,9 +1,9 @@
 package io.spillway.share.putback;
 
-import java.util.List;
-import java.util.HashMap;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -122,8 +122,7 @@ final class ReturningFile implements Item {
         try {
             boolean missing = entry.find().isEmpty();
             tally.add(missing ? Count.NEW : Count.UNCHANGED, version.size());
-            Optional<Quarantine> quarantine = missing ? job.quarantine.find() : Optional.empty();
-            if (missing && (quarantine.isEmpty() || !quarantine.get().holds(name))) {
+            if (missing && !job.quarantine.seemsToHold(folder(), name)) {
                 tally.add(Count.FETCHED, version.size());
                 if (version.isArchived()) {
                     reportArchived(tally);

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 import com.sun.management.ThreadMXBean;
+import io.spillway.share.Allocations;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,21 +30,16 @@ class CaseTwinsTest {
         assertThat(twins.findTwinIn("z")).isEmpty();
     }
 
-    /** Each hash of a name allocates the same objects, so the allocated bytes count the hashes. */
     @Test
-    void theFoldersAboveAFileAreNotHashedAgainForTheNextFile() throws IOException {
+    void theFoldersAboveAFileAreNotHashedAgainForTheNextFile() throws Exception {
         String deep = "d/".repeat(200);
         Files.createDirectories(root.resolve(deep));
 
         assertThat(countAllocatedBytes(deep + "file")).isLessThan(10 * countAllocatedBytes("file"));
     }
 
-    private long countAllocatedBytes(String name) throws IOException {
-        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    private long countAllocatedBytes(String name) throws Exception {
         var twins = new CaseTwins(Shares.at(root).tree());
-        var _ = twins.findTwinIn(name);
-        long before = threads.getCurrentThreadAllocatedBytes();
-        var _ = twins.findTwinIn(name);
-        return threads.getCurrentThreadAllocatedBytes() - before;
+        return Allocations.countBytesOfRepeat(() -> assertThat(twins.findTwinIn(name)).isEmpty());
     }
 }

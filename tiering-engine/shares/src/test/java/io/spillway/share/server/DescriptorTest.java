@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 import com.sun.management.ThreadMXBean;
+import io.spillway.share.Allocations;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,9 +19,8 @@ class DescriptorTest {
     @TempDir
     private Path root;
 
-    /** Java cannot count system calls, but each one allocates the same objects. */
     @Test
-    void aDeepFolderIsNotOpenedLevelByLevel() throws IOException {
+    void aDeepFolderIsNotOpenedLevelByLevel() throws Exception {
         try (Descriptor share = Descriptor.openRoot(root.toRealPath())) {
             share.createFolder("d/".repeat(200)).close();
 
@@ -28,13 +28,9 @@ class DescriptorTest {
         }
     }
 
-    private static long countAllocatedBytes(Descriptor share, int depth) throws IOException {
-        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    private static long countAllocatedBytes(Descriptor share, int depth) throws Exception {
         String folder = "d/".repeat(depth);
-        share.openFolder(folder).close();
-        long before = threads.getCurrentThreadAllocatedBytes();
-        share.openFolder(folder).close();
-        return threads.getCurrentThreadAllocatedBytes() - before;
+        return Allocations.countBytesOfRepeat(() -> share.openFolder(folder).close());
     }
 
     @ParameterizedTest
