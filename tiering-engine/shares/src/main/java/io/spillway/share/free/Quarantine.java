@@ -13,7 +13,6 @@ import java.util.Optional;
 import io.spillway.share.server.Descriptor;
 import io.spillway.share.server.Share;
 import io.spillway.share.server.ShareFolder;
-import io.spillway.share.smb.SmbTree;
 import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.folder.FileStatus;
 

@@ -20,7 +20,6 @@ import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.line.pace.Throttle;
 import io.spillway.share.free.LedgerMigration;
-import io.spillway.share.free.Quarantine;
 import io.spillway.share.free.ReplacedFolders;
 import io.spillway.share.free.ShareLedger;
 import io.spillway.share.server.Share;

@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.name.VersionId;

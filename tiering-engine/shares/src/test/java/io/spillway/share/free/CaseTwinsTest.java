@@ -1,12 +1,10 @@
 package io.spillway.share.free;
 
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-import com.sun.management.ThreadMXBean;
 import io.spillway.share.Allocations;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

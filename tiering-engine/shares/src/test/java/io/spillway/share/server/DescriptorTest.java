@@ -1,11 +1,9 @@
 package io.spillway.share.server;
 
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-import com.sun.management.ThreadMXBean;
 import io.spillway.share.Allocations;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
