@@ -17,7 +17,6 @@ import io.spillway.share.server.Share;
 import io.spillway.share.server.ShareAccess;
 import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.TransferRequest.Route;
-import io.spillway.transfer.bucket.Bucket;
 import io.spillway.transfer.bucket.OffloadTargets;
 import io.spillway.transfer.export.TreeWriter;
 import io.spillway.transfer.folder.FolderImport;

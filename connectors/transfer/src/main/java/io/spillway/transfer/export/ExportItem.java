@@ -5,12 +5,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
@@ -26,7 +24,6 @@ import io.spillway.transfer.Transfer.Item;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferRequest.Option;
 import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.folder.ForeignEntry;
 import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.folder.SourceFile;
 

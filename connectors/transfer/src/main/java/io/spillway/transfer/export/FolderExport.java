@@ -1,9 +1,7 @@
 package io.spillway.transfer.export;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -13,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.format.FormatLevel;
@@ -25,7 +22,6 @@ import io.spillway.line.pace.Throttle;
 import io.spillway.transfer.Excludes;
 import io.spillway.transfer.Finding.Kind;
 import io.spillway.transfer.ItemBatch;
-import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.Transfer;
 import io.spillway.transfer.Transfer.Item;
@@ -40,8 +36,6 @@ import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.folder.FileAttributes;
 import io.spillway.transfer.folder.FileMetadata;
 import io.spillway.transfer.folder.FileNames;
-import io.spillway.transfer.folder.LocalTree;
-import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.folder.TopFolder;
 
 /**

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
@@ -32,7 +31,6 @@ import io.spillway.transfer.bucket.ReadBack;
 import io.spillway.transfer.bucket.Tiering;
 import io.spillway.transfer.export.FolderExport;
 import io.spillway.transfer.folder.AllowedFolders;
-import io.spillway.transfer.folder.FileTree;
 import io.spillway.transfer.folder.FolderImport;
 import io.spillway.transfer.folder.LocalTree;
 import io.spillway.transfer.job.TransferJob.Survey;

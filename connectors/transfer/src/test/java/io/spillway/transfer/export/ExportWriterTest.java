@@ -32,7 +32,6 @@ import io.spillway.line.pace.Ticker;
 import io.spillway.transfer.folder.FileMetadata;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.Libc;
-import io.spillway.transfer.folder.LocalTree;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

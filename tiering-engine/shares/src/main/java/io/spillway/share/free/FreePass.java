@@ -1,43 +1,27 @@
 package io.spillway.share.free;
 
 import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.job.JobRun;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.name.Shell;
-import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.KeyRights;
-import io.spillway.cluster.api.object.Ledger;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
 import io.spillway.cluster.api.text.Plural;
-import io.spillway.cluster.api.verdict.ShareClaims;
-import io.spillway.share.free.FreeProgress.Phase;
-import io.spillway.share.free.FreeProgress.Total;
 import io.spillway.share.server.Share;
 import io.spillway.share.server.ShareFolder;
-import io.spillway.share.smb.SmbTree;
 import io.spillway.transfer.Excludes;
 import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.Tally.Amount;
 import io.spillway.transfer.TransferException;
-import io.spillway.transfer.TransferException.Refused;
-import io.spillway.transfer.TransferException.Unreachable;
-import io.spillway.transfer.folder.Posix;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -77,7 +77,7 @@ public record ShareLedger(FreeJobs jobs, ContainerName bucket, String prefix, St
 
     private boolean mayHoldFiles(String id) {
         return jobs.find(id).filter(job -> !job.state().isOver()
-                && (job.progress().phase() == FreeProgress.Phase.VERIFY
+                && (job.progress().phase().compareTo(FreeProgress.Phase.VERIFY) <= 0
                         || !job.request().folder().path().equals(address)))
                 .isPresent();
     }

@@ -2,15 +2,11 @@ package io.spillway.share.putback;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
-import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.LedgerEntry;
 import io.spillway.cluster.api.object.ObjectReader.VersionListing;
 import io.spillway.cluster.api.object.ObjectStat;

@@ -1,6 +1,5 @@
 package io.spillway.share.server;
 
-import java.nio.file.Path;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 

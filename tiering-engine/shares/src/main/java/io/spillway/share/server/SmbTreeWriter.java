@@ -24,7 +24,6 @@ import io.spillway.share.smb.SmbWriter;
 import io.spillway.transfer.Finding.Kind;
 import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.TransferException;
-import io.spillway.transfer.bucket.Bucket;
 import io.spillway.transfer.export.CreatedFolders;
 import io.spillway.transfer.export.TreeWriter;
 import io.spillway.transfer.folder.FileAttributes;

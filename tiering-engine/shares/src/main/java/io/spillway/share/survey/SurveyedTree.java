@@ -1,13 +1,11 @@
 package io.spillway.share.survey;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 import io.spillway.share.server.MountTable;
 import io.spillway.share.smb.SmbTree;
