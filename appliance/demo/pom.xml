@@ -19,6 +19,7 @@
     <dependency><groupId>io.spillway</groupId><artifactId>appliance</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>transfer</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>shares</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>policies</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>tiering-service</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-api</artifactId></dependency>

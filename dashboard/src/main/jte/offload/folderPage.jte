@@ -17,6 +17,12 @@ th, td { text-align: left; padding: .4rem .6rem .4rem 0; border-bottom: 1px soli
 .n { text-align: right; white-space: nowrap; }
 .problem { border-left: 4px solid #c33; padding-left: .8rem; }
 button { font: inherit; padding: .25rem .8rem; white-space: nowrap; }
+@media (max-width: 36rem) {
+  thead { display: none; }
+  tr { display: flex; flex-wrap: wrap; align-items: center; justify-content: space-between; border-bottom: 1px solid #8884; }
+  td { border: 0; }
+  td:first-child { flex-basis: 100%; }
+}
 </style>
 </head>
 <body>

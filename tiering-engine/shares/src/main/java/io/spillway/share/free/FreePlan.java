@@ -74,7 +74,7 @@ final class FreePlan extends FreePass {
             notices.add(
                     "Files that an SMB client has open stay. Programs on the server itself and NFS clients cannot be"
                             + " seen; a file that they write during the grace period returns to its folder. The server's"
-                            + " snapshots and recycle bin hold the space until they expire.");
+                            + " snapshots hold the space until they expire.");
         } else if (!share.isLocal()) {
             notices.add("On " + share.fileSystem() + ", open files cannot be seen. A file that is written during the"
                     + " grace period returns to its folder. The server's snapshots hold the space until they expire.");

@@ -47,7 +47,7 @@ public final class LedgerMigration {
     /** With more damaged notes, every missing file of the share is doubtful. */
     private static final int MAX_DAMAGED_NOTES = 10_000;
     /** The findings at the end of a job are stored in one step. Further ones are only counted. */
-    private static final int MAX_LISTED = 5000;
+    static final int MAX_LISTED = 5000;
 
     private final ShareLedger ledger;
     private final FreeJobs jobs;

@@ -51,7 +51,7 @@ final class ShareExamination {
     void add(List<CheckedFile> files) {
         files.forEach(file -> reads.add(file.status()));
         CheckedFile.stillSafe(files).forEach(room::add);
-        CheckedFile.stillSafe(files).forEach(file -> probe.sample(file.status(),
+        CheckedFile.stillSafe(files).forEach(file -> probe.sample(file.name(), file.status(),
                 FileAttributes.storedIn(file.object()).orElse(FileAttributes.PLAIN).xattrs()));
     }
 
@@ -78,7 +78,7 @@ final class ShareExamination {
                 .reduce((some, next) -> some + ", " + next).map(patterns -> "nothing on the share matches --exclude "
                         + patterns + ", so files that were meant to stay may go. Paths are relative to the share"))
                 .with(ShareClaims.READS_RECORDED, noReads.filter(_ -> selectsByReads))
-                .with(ShareClaims.ROOM, findLackOfRoom())
+                .with(ShareClaims.ROOM, findLackOfRoom()).with(ShareClaims.NOT_RECYCLED, Optional.empty())
                 .with(ShareClaims.ATTRIBUTES_VISIBLE, Optional
                         .of("the service lacks CAP_SYS_ADMIN, so it cannot see extended attributes named trusted.*."
                                 + " They are lost with any file that has them")
@@ -107,9 +107,16 @@ final class ShareExamination {
         boolean existed = root.has(ShareNames.QUARANTINE);
         try (Quarantine quarantine = Quarantine.create(root)) {
             List<String> lost = probe.findLosses(quarantine.folder());
-            return found.with(ShareClaims.ATTRIBUTES_RESTORABLE, Optional.of("a put-back could not restore "
-                    + String.join(", ", lost) + ", because the file system or its server does not let the service set"
-                    + " them").filter(_ -> !lost.isEmpty()));
+            Optional<String> recycled = quarantine.folder().findRecycleBin()
+                    .map(bin -> "the server moves deleted files to "
+                            + Shell.quote(bin)
+                            + ", where they take their space and other users may read them. On Samba, add"
+                            + " recycle:exclude_dir = " + ShareNames.QUARANTINE);
+            return found.with(ShareClaims.NOT_RECYCLED, recycled).with(ShareClaims.ATTRIBUTES_RESTORABLE,
+                    Optional.of("a put-back could not restore "
+                            + String.join(", ", lost)
+                            + ", because the file system or its server does not let the service set"
+                            + " them").filter(_ -> !lost.isEmpty()));
         } catch (IOException e) {
             if (Posix.reason(e).startsWith("No space left") && findLackOfRoom().isPresent()) {
                 return found.with(ShareClaims.ATTRIBUTES_RESTORABLE, Optional.of("the share is too full for the probe"

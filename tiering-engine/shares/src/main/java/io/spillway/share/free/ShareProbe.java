@@ -5,7 +5,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.EnumSet;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
+import io.spillway.cluster.api.name.Shell;
 import io.spillway.share.server.Descriptor;
 import io.spillway.share.server.ShareFolder;
 import io.spillway.share.server.SmbFolder;
@@ -42,19 +43,22 @@ final class ShareProbe {
     private final Map<String, String> xattrs = new TreeMap<>();
 
     /** One set of attributes for each security descriptor and each combination of other attributes. */
-    private final Map<List<Object>, Map<String, String>> smbSamples = new HashMap<>();
+    private final Map<List<Object>, Sample> smbSamples = new HashMap<>();
+
+    private record Sample(String name, Map<String, String> attributes) {}
 
     private interface Change {
         void apply(Path file) throws IOException;
     }
 
     /** Notes the attributes of a file that is to leave. */
-    void sample(FileStatus status, Map<String, String> attributes) {
+    void sample(String name, FileStatus status, Map<String, String> attributes) {
         add(status.uid(), owners);
         add(status.gid(), groups);
         add(status.mode() & 0777, modes);
         if (smbSamples.size() < MAX_SMB_SAMPLES && attributes.containsKey(FileAcls.SMB)) {
-            smbSamples.putIfAbsent(List.of(attributes.get(FileAcls.SMB), attributes.keySet()), attributes);
+            smbSamples.putIfAbsent(List.of(attributes.get(FileAcls.SMB), attributes.keySet()),
+                    new Sample(name, attributes));
         }
         if (xattrs.size() < MAX_SAMPLES) {
             attributes.forEach(xattrs::putIfAbsent);
@@ -72,11 +76,13 @@ final class ShareProbe {
         return switch (folder) {
             case Descriptor local -> findLosses(local.handle());
             case SmbFolder(SmbTree share, String path) -> {
-                Set<Loss> lost = EnumSet.noneOf(Loss.class);
-                for (Map<String, String> attributes : smbSamples.values()) {
-                    lost.addAll(share.writer().probe(path, attributes));
+                Map<Loss, String> lost = new EnumMap<>(Loss.class);
+                for (Sample sample : smbSamples.values()) {
+                    share.writer().probe(path, sample.attributes).forEach(loss -> lost.putIfAbsent(loss, sample.name));
                 }
-                yield lost.stream().map(Loss::subject).toList();
+                yield lost.entrySet().stream()
+                        .map(loss -> loss.getKey().subject() + " (for example of " + Shell.quote(loss.getValue()) + ")")
+                        .toList();
             }
         };
     }

@@ -20,6 +20,7 @@ import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.line.pace.Throttle;
 import io.spillway.share.free.LedgerMigration;
+import io.spillway.share.free.LeftOverFiles;
 import io.spillway.share.free.ReplacedFolders;
 import io.spillway.share.free.ShareLedger;
 import io.spillway.share.server.Share;
@@ -106,6 +107,15 @@ public final class PutBack implements Transfer {
                                 + " need neither a download nor free space.", false));
             }
         }
+        try {
+            Optional<LeftOverFiles> leftOver = findLeftOver();
+            if (leftOver.isPresent() && leftOver.get().existBelow(path())) {
+                return List.of(
+                        new Notice("An earlier job has left files in the quarantine, which will be put back.", false));
+            }
+        } catch (IOException e) {
+            throw failure(e);
+        }
         if (new ExportListing(bucket, request, path(), "").nextPage().isEmpty()) {
             throw new TransferException.Refused(request.source() + " is neither a file nor a folder in the bucket;"
                     + " give the path from the root of the share, as it was spelled at the offload,"
@@ -189,6 +199,11 @@ public final class PutBack implements Transfer {
 
     private Item itemOf(ObjectStat version) throws TransferException, ObjectStoreException {
         String name = ledger.nameOf(version);
+        if (request.has(Option.ONE_FOLDER) && !share.tree().exists(name.substring(0, name.lastIndexOf('/') + 1))) {
+            // Its user may have moved the folder, with its note, to a more private place.
+            share.tree().requireReachable();
+            return new Skipped(name, Kind.UNWRITABLE, "its folder was moved or deleted, and a link creates none");
+        }
         try {
             Optional<String> other = request.has(Option.ELSEWHERE) ? Optional.empty() : replaced.findAbove(version);
             return other.isEmpty() || writer.hasCreated(other.get()) || share.tree().exists(name)
@@ -203,6 +218,14 @@ public final class PutBack implements Transfer {
 
     @Override
     public void finishComparison(Tally compared) throws TransferException, ObjectStoreException {
+        try {
+            Optional<LeftOverFiles> leftOver = findLeftOver();
+            if (leftOver.isPresent()) {
+                leftOver.get().returnBelow(path(), new Excludes(request.excludes()), share.tree(), compared);
+            }
+        } catch (IOException e) {
+            throw failure(e);
+        }
         if (share.isOnSmb() || !ledger.dependsOnNotes()) {
             return;
         }
@@ -212,6 +235,17 @@ public final class PutBack implements Transfer {
         } catch (IOException e) {
             compared.report(Kind.NOTE_UNREAD, ShareNames.NOTE, Posix.reason(e));
         }
+    }
+
+    /** A link reaches only what the ledger lists. */
+    private Optional<LeftOverFiles> findLeftOver() {
+        return quarantine.find()
+                .filter(_ -> ledger.isKept() && ledger.alias().isEmpty() && !request.has(Option.ONE_FOLDER))
+                .map(found -> new LeftOverFiles(found, ledger, throttle));
+    }
+
+    private TransferException failure(IOException cause) {
+        return new TransferException.Unreachable(share.address() + " fails: " + Posix.reason(cause));
     }
 
     @Override
@@ -289,7 +323,7 @@ public final class PutBack implements Transfer {
                 }
             } catch (IOException e) {
                 share.tree().requireReachable();
-                throw new TransferException.Unreachable(share.address() + " fails: " + Posix.reason(e));
+                throw failure(e);
             }
             removeOutdatedNotes(foldersOf(files));
             share.tree().requireReachable();

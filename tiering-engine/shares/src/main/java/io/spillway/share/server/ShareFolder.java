@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.time.Instant;
+import java.util.Optional;
 
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.FileTree;
@@ -85,6 +86,11 @@ public sealed interface ShareFolder extends Closeable permits Descriptor, SmbFol
 
     /** Deletes a folder, unless it is missing or has entries. */
     void deleteIfEmpty(String name) throws IOException;
+
+    /** Returns the recycle bin in which the server keeps the files that are deleted in this folder. */
+    default Optional<String> findRecycleBin() throws IOException {
+        return Optional.empty();
+    }
 
     /** Fails if this folder, or one above it, was renamed since it was opened, possibly out of the share. */
     void requireInPlace() throws IOException;

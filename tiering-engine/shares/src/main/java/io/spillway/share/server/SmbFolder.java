@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileSystemException;
 import java.time.Instant;
+import java.util.Optional;
 
 import io.spillway.share.smb.SmbTree;
 import io.spillway.transfer.folder.FileStatus;
@@ -112,6 +113,11 @@ public record SmbFolder(SmbTree share, String path) implements ShareFolder {
         } catch (DirectoryNotEmptyException | FileTree.InUseException _) {
             // The job reports the files that could not return.
         }
+    }
+
+    @Override
+    public Optional<String> findRecycleBin() throws IOException {
+        return share.writer().findRecycleBin(path);
     }
 
     @Override

@@ -167,7 +167,9 @@ public final class SmbAttributes {
                 && Math.abs(readNumber(stored, CREATED) - readNumber(present, CREATED)) >= SmbHandle.TICKS_PER_SECOND) {
             lost.add(Loss.CREATION_TIME);
         }
-        if (readNumber(stored, FLAGS) != readNumber(present, FLAGS)) {
+        // Each rename sets the archive flag, and a crash may come before its reset. It only asks for a backup.
+        if ((readNumber(stored, FLAGS) | (readNumber(present, FLAGS) & SmbHandle.FLAG_ARCHIVE)) != readNumber(present,
+                FLAGS)) {
             lost.add(Loss.FLAGS);
         }
         if (stored.entrySet().stream().anyMatch(attribute -> isStreamOrExtendedAttribute(attribute.getKey())

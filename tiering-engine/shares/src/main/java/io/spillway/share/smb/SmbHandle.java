@@ -63,6 +63,7 @@ final class SmbHandle implements Closeable {
     static final long TICKS_PER_SECOND = 10_000_000;
     private static final int NANOS_PER_TICK = 100;
     /** This flag stands for the absence of all others. */
+    static final int FLAG_ARCHIVE = 0x20;
     static final int FLAG_NORMAL = 0x80;
     /** These are the flags read-only, hidden, system, archive, temporary and not indexed. */
     static final int SETTABLE_FLAGS = 0x1 | 0x2 | 0x4 | 0x20 | 0x100 | 0x2000;

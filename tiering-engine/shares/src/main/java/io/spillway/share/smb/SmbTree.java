@@ -101,6 +101,10 @@ public final class SmbTree implements FileTree {
         return connection;
     }
 
+    SmbTree wholeShare() {
+        return new SmbTree(new SmbAddress(address.server(), address.port(), address.share(), ""), connection);
+    }
+
     /** Returns a folder of this tree as a tree, which shares the connection and so must not be closed. */
     public SmbTree below(String folder) {
         return new SmbTree(new SmbAddress(address.server(), address.port(), address.share(),

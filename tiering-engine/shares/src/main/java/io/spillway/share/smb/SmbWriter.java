@@ -4,8 +4,11 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -35,6 +38,11 @@ public final class SmbWriter {
             AccessMask.FILE_WRITE_ATTRIBUTES, AccessMask.READ_CONTROL, AccessMask.WRITE_DAC, AccessMask.WRITE_OWNER);
     /** The creator of an entry gets any access that it asks for, whatever ACL the entry inherits or is given. */
     private static final Set<AccessMask> CREATE = Set.of(AccessMask.GENERIC_ALL, AccessMask.DELETE);
+    /** A recycle bin may ignore very small files. */
+    private static final int PROBE_BYTES = 4096;
+    private static final int MAX_BIN_FOLDERS = 5000;
+    /** This is S-1-22-1-0, as which Samba shows the user root. */
+    private static final String UNIX_ROOT = "01020000000000160100000000000000";
     /** An even second, which every file system can store. */
     private static final Instant OLD_TIME = Instant.parse("2001-02-03T04:05:06Z");
 
@@ -95,7 +103,11 @@ public final class SmbWriter {
         try {
             security = readSecurity(name);
         } catch (NoSuchFileException _) {
+            String own = findOwnSid();
             createFolder(name);
+            if (!readOwner(name).equals(own)) {
+                setOwner(name, own);
+            }
             security = readSecurity(name);
         }
         if (!security.owner().equals(findOwnSid())) {
@@ -118,13 +130,43 @@ public final class SmbWriter {
     private String findOwnSid() throws IOException {
         String sid = ownSid;
         if (sid == null) {
-            try (Opened probe = tree.open(temporaryName("", UUID.randomUUID()), CREATE, EXCLUSIVE,
-                    SMB2CreateDisposition.FILE_CREATE, SMB2CreateOptions.FILE_DELETE_ON_CLOSE)) {
-                sid = probe.handle().readSecurity().owner();
+            sid = findOwnerOfNewFile("");
+            if (!sid.equals(UNIX_ROOT) && sid.equals(readOwner(""))) {
+                sid = findOwnerBelowRootsFolder().orElse(sid);
             }
             ownSid = sid;
         }
         return sid;
+    }
+
+    private String findOwnerOfNewFile(String folder) throws IOException {
+        try (Opened probe = tree.open(temporaryName(folder, UUID.randomUUID()), CREATE, EXCLUSIVE,
+                SMB2CreateDisposition.FILE_CREATE, SMB2CreateOptions.FILE_DELETE_ON_CLOSE)) {
+            return probe.handle().readSecurity().owner();
+        }
+    }
+
+    /**
+     * With {@code inherit owner}, Samba gives each new file to the owner of its folder, who may be an ordinary user. The
+     * service then takes the place of root. The result is empty if the account cannot give a folder away.
+     */
+    private Optional<String> findOwnerBelowRootsFolder() throws IOException {
+        String folder = temporaryName("", UUID.randomUUID());
+        createFolder(folder);
+        try {
+            setOwner(folder, UNIX_ROOT);
+            return Optional.of(findOwnerOfNewFile(folder + "/"));
+        } catch (FileSystemException _) {
+            return Optional.empty();
+        } finally {
+            delete(folder);
+        }
+    }
+
+    private void setOwner(String name, String owner) throws IOException {
+        try (Opened entry = tree.open(name, REPAIR, SMB2ShareAccess.ALL)) {
+            entry.handle().setSecurity(entry.handle().readSecurity().ownedBy(owner));
+        }
     }
 
     /** Creates an empty file that belongs to this owner, and admits nobody else. */
@@ -238,6 +280,32 @@ public final class SmbWriter {
             }
             return lost;
         }
+    }
+
+    /** Deletes a file of its own in this folder, and returns the recycle bin in which the server has kept it. */
+    public Optional<String> findRecycleBin(String folder) throws IOException {
+        String segment = temporaryName("", UUID.randomUUID());
+        try (Opened probe = tree.open(folder + segment, CREATE, EXCLUSIVE, SMB2CreateDisposition.FILE_CREATE)) {
+            probe.handle().write(0, new byte[PROBE_BYTES], PROBE_BYTES);
+        }
+        delete(folder + segment);
+        SmbTree top = tree.wholeShare();
+        String formerPath = tree.pathOf(folder + segment).replace('\\', '/');
+        List<String> bins = new ArrayList<>();
+        top.list("", name -> !ShareNames.isSnapshotOrRecycleBin(name) || bins.add(name + "/"));
+        for (String bin : bins) {
+            // A bin often has a folder for each user.
+            List<String> places = new ArrayList<>(List.of(bin));
+            try {
+                top.list(bin, name -> places.add(bin + name + "/") && places.size() < MAX_BIN_FOLDERS);
+            } catch (FileSystemException _) {
+                // This is a file, or the account may not list it.
+            }
+            if (places.stream().anyMatch(place -> top.exists(place + segment) || top.exists(place + formerPath))) {
+                return Optional.of(bin);
+            }
+        }
+        return Optional.empty();
     }
 
     /**

@@ -14,10 +14,12 @@ public final class ShareClaims {
     public static final Check ROOM = Check.of("grace-period",
             "the share has room for the notes and the quarantine, so that every file gets its grace period",
             Check.Kind.ACCEPTABLE);
+    public static final Check NOT_RECYCLED = Check.of("recycle-bin",
+            "the server keeps no deleted file in a recycle bin of the share", Check.Kind.ACCEPTABLE);
 
     public static final Claim READY_TO_FREE = Claim.of("ready-to-free", "the share can be freed",
             "the share is not ready to be freed", EXCLUDES_MATCH, READS_RECORDED, ATTRIBUTES_VISIBLE,
-            ATTRIBUTES_RESTORABLE, ROOM);
+            ATTRIBUTES_RESTORABLE, ROOM, NOT_RECYCLED);
 
     /** The name under which an operator accepts that the only copies of freed files may be destroyed. */
     public static final String FREED_FILES = "freed-files";
