@@ -47,6 +47,7 @@ class SelfServiceIT {
         write("team/taken", SIZE);
         write("team/private/secret", SIZE);
         write("films/large", 10 * SIZE);
+        write("wandering/file", SIZE);
         var launch = Launch.on(folder.resolve("data")).atPort(FreePorts.reserve()).with(
                 "self-service.address=127.0.0.1:" + FreePorts.reserve(), "self-service.helpdesk=" + HELPDESK,
                 "self-service.daily-budget=50KB");
@@ -63,6 +64,7 @@ class SelfServiceIT {
                 usePage(console, page);
                 checkRefusals(http);
                 checkLedgerPage(console, appliance);
+                checkMovedFolder(http);
                 assertThat(post(http, linkOf("team/private"), "*").statusCode()).isEqualTo(410);
                 assertThat(get(http, linkOf("films")).body()).as("a link outside the revoked folder").contains("large");
                 assertThat(share.resolve("team/private/secret")).doesNotExist();
@@ -115,12 +117,25 @@ class SelfServiceIT {
         assertThat(share.resolve("films/large")).doesNotExist();
     }
 
+    private void checkMovedFolder(HttpClient http) throws Exception {
+        String link = linkOf("wandering");
+        Files.move(share.resolve("wandering"), share.resolve("team/private/wandering"));
+        String progress = link
+                + post(http, link, "*").headers().firstValue("location").orElseThrow().replaceFirst(".*\\?", "?");
+        Poll.awaitThat("the end of the put-back", Duration.ofSeconds(30),
+                () -> http
+                        .sendAsync(HttpRequest.newBuilder(URI.create(progress)).build(),
+                                HttpResponse.BodyHandlers.ofString())
+                        .join().body().contains("Not every file could be put back"));
+        assertThat(share.resolve("wandering")).doesNotExist();
+    }
+
     private void checkLedgerPage(Console console, ApplianceProcess appliance) throws IOException {
         console.logIn(appliance);
         Page page = console.page();
         console.go("/offload?step=put-back");
         page.locator("main a[href*='/offload/ledger']").click();
-        PlaywrightAssertions.assertThat(page.locator("main tbody tr")).hasCount(3);
+        PlaywrightAssertions.assertThat(page.locator("main tbody tr")).hasCount(4);
         page.locator("main input[name=path]:visible").fill("team");
         page.getByText("Show", new Page.GetByTextOptions().setExact(true)).click();
         PlaywrightAssertions.assertThat(page.locator("main tbody tr")).hasCount(2);

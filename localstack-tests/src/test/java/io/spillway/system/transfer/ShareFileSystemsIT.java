@@ -211,6 +211,26 @@ class ShareFileSystemsIT {
     }
 
     @Test
+    void aPutBackReturnsQuarantinedFilesThatTheLedgerOfARestoredNodeLacks() throws Exception {
+        Path file = oldFile(share, "team/file", 1000);
+        String receipt = offloadAndAllowFreeing();
+        appliance.close();
+        sh(folder, "cp -a cold earlier");
+        appliance = EmbeddedAppliance.start(Launch.on(operator.data()));
+        free(receipt, "1d");
+        appliance.close();
+        sh(folder, "rm -r cold; mv earlier cold");
+        var restored = new Operator(folder.resolve("restored"));
+        restored.ask("backup", "restore", "--from", "cold", "--type", "directory", "--path", folder.resolve("cold"),
+                "--master-key", operator.data().resolve("master.key"), "--yes", "--wait");
+        appliance = EmbeddedAppliance.start(Launch.on(restored.data()));
+
+        restored.ask("bucket", "put-back", "archive", share, "--yes", "--wait");
+
+        assertThat(file).hasBinaryContent(Operator.bytes("team/file", 1000));
+    }
+
+    @Test
     void aChangedFileThatOnlyTheOffloadHasReadIsStillDue() throws Exception {
         try (var _ = mountRamfs(share)) {
             operator.apply("archive", "{ name: old, when: object.idle > days(730), then: { tier: cold } }");

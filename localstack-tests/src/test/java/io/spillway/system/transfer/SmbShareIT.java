@@ -345,6 +345,33 @@ class SmbShareIT {
     }
 
     @Test
+    void aRecycleBinStopsThePlan() throws Exception {
+        useShare(Kind.RECYCLING, "recycled");
+        oldFile(folder, "plain", 100);
+        offload();
+
+        CommandProcess refused = operator
+                .run(command("free-source", "--idle", "0s", "--yes", "--accept", "access-times"));
+
+        assertThat(refused.code()).isOne();
+        assertThat(refused.out() + refused.err()).containsIgnoringWhitespaces("moves deleted files to .recycle/")
+                .containsIgnoringWhitespaces("--accept recycle-bin");
+    }
+
+    @Test
+    void theOwnerOfTheShareDoesNotInheritTheQuarantine() throws Exception {
+        useShare(Kind.INHERITING, "inherited");
+        oldFile(folder, "home/diary", 100);
+        sh(folder, "chown 61001:61001 .; chown -R 61002:61001 home; chmod 700 home");
+        offload();
+
+        String hidden = ".spillway-quarantine/" + free("1d").get("id").asText() + "/home/diary";
+
+        assertThat(folder.resolve(hidden)).exists();
+        assertThat(mayRead("alice", hidden)).isFalse();
+    }
+
+    @Test
     void aFileWhoseStreamsDoNotFitItsObjectIsReportedAndStays() throws Exception {
         useShare(Kind.DEPOT, "fork");
         oldFile(folder, "plain", 100);

@@ -370,10 +370,11 @@ class QuarantineTest {
     @Test
     void aProbeNamesWhatTheFileSystemRefusesAndLeavesNothing() throws IOException {
         var probe = new ShareProbe();
-        probe.sample(file.status(), Map.of());
+        probe.sample(file.name(), file.status(), Map.of());
         assertThat(probe.findLosses(quarantine.folder())).isEmpty();
 
-        probe.sample(file.status(), Map.of(FileAcls.NFS4, FileAcls.NFS4_OWNER_ONLY, "unknown.name", "AA=="));
+        probe.sample(file.name(), file.status(),
+                Map.of(FileAcls.NFS4, FileAcls.NFS4_OWNER_ONLY, "unknown.name", "AA=="));
         assertThat(probe.findLosses(quarantine.folder())).containsExactly("ACLs",
                 "the extended attribute unknown.name");
         assertThat(root.resolve(ShareNames.QUARANTINE)).isEmptyDirectory();
