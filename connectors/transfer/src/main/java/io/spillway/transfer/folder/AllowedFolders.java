@@ -2,6 +2,7 @@ package io.spillway.transfer.folder;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.function.Supplier;
 
 import io.spillway.line.timeout.CallTimeout;
 import io.spillway.line.timeout.FolderWatch;
+import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferException.Refused;
 import io.spillway.transfer.TransferRequest.Folder;
@@ -140,6 +142,25 @@ public record AllowedFolders(String setting, Supplier<List<Path>> roots, Supplie
         }
         throw new TransferException.Unreachable("the leader cannot use " + folder.path() + " (" + trouble
                 + "); mount it again, or repeat the command, which copies only what is missing");
+    }
+
+    /**
+     * Returns the share with its current inode if its quarantine has this job's folder, and otherwise as it was planned.
+     * Some mounts, such as those of FUSE, invent new inode numbers each time.
+     */
+    public static Folder recognize(Folder share, String job) {
+        if (share.isOnSmb()) {
+            return share;
+        }
+        Path root = FileNames.path(share.path());
+        try {
+            return Files.isDirectory(root.resolve(ShareNames.QUARANTINE).resolve(job), LinkOption.NOFOLLOW_LINKS)
+                    ? new Folder(share.path(), inode(root), share.granted())
+                    : share;
+        } catch (IOException _) {
+            // Opening the share reports the error.
+            return share;
+        }
     }
 
     /** The appliance's own folders, without symbolic links. */
