@@ -117,7 +117,7 @@
     <unit.test.groups>!slow</unit.test.groups>
     <system.test.groups>journey</system.test.groups>
     <!-- The tests of .ci/qualify. Each tag has a profile of its name. -->
-    <excluded.test.groups>faults,packages,releases,s3-services,fuzz,programs,sso</excluded.test.groups>
+    <excluded.test.groups>faults,packages,releases,s3-services,fuzz,programs,sso,nfs</excluded.test.groups>
     <faults>false</faults>
     <javac.on-warning>-Werror</javac.on-warning>
     <!-- Every warning fails the build, except these, which are a matter of taste. -->
@@ -556,7 +556,7 @@
       <!-- The long fault matrices: many rounds of kills and power cuts, crash points on LocalStack. -->
       <id>faults</id>
       <properties>
-        <excluded.test.groups>packages,releases,s3-services,fuzz,programs,sso</excluded.test.groups>
+        <excluded.test.groups>packages,releases,s3-services,fuzz,programs,sso,nfs</excluded.test.groups>
         <unit.test.groups/>
         <system.test.groups/>
         <faults>true</faults>
@@ -568,7 +568,7 @@
       <id>packages</id>
       <properties>
         <system.test.groups>journey | packages</system.test.groups>
-        <excluded.test.groups>faults,releases,s3-services,fuzz,programs,sso</excluded.test.groups>
+        <excluded.test.groups>faults,releases,s3-services,fuzz,programs,sso,nfs</excluded.test.groups>
       </properties>
     </profile>
     <profile>
@@ -576,7 +576,7 @@
       <id>releases</id>
       <properties>
         <system.test.groups>journey | releases</system.test.groups>
-        <excluded.test.groups>faults,packages,s3-services,sso,fuzz,programs</excluded.test.groups>
+        <excluded.test.groups>faults,packages,s3-services,sso,fuzz,programs,nfs</excluded.test.groups>
       </properties>
     </profile>
     <profile>
@@ -584,7 +584,15 @@
       <id>sso</id>
       <properties>
         <system.test.groups>journey | sso</system.test.groups>
-        <excluded.test.groups>faults,packages,releases,s3-services,fuzz,programs</excluded.test.groups>
+        <excluded.test.groups>faults,packages,releases,s3-services,fuzz,programs,nfs</excluded.test.groups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Shares on the kernel's NFS server, in User-Mode Linux guests that mmdebstrap builds from Debian's packages. -->
+      <id>nfs</id>
+      <properties>
+        <system.test.groups>journey | nfs</system.test.groups>
+        <excluded.test.groups>faults,packages,releases,s3-services,fuzz,programs,sso</excluded.test.groups>
       </properties>
     </profile>
     <profile>
@@ -592,14 +600,14 @@
       <id>s3-services</id>
       <properties>
         <system.test.groups>journey | s3-services</system.test.groups>
-        <excluded.test.groups>faults,packages,releases,fuzz,programs,sso</excluded.test.groups>
+        <excluded.test.groups>faults,packages,releases,fuzz,programs,sso,nfs</excluded.test.groups>
       </properties>
     </profile>
     <profile>
       <!-- Jazzer on the parsers of policies, forms and chunked bodies. -->
       <id>fuzz</id>
       <properties>
-        <excluded.test.groups>faults,packages,releases,s3-services,programs,sso</excluded.test.groups>
+        <excluded.test.groups>faults,packages,releases,s3-services,programs,sso,nfs</excluded.test.groups>
         <!-- Jazzer keeps its own time. -->
         <tests.watchdog/>
       </properties>
@@ -609,7 +617,7 @@
       <id>programs</id>
       <properties>
         <system.test.groups>journey | programs</system.test.groups>
-        <excluded.test.groups>faults,packages,releases,s3-services,fuzz,sso</excluded.test.groups>
+        <excluded.test.groups>faults,packages,releases,s3-services,fuzz,sso,nfs</excluded.test.groups>
       </properties>
     </profile>
     <profile>
