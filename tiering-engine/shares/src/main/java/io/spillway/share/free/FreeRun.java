@@ -24,6 +24,7 @@ import io.spillway.transfer.Tally.Amount;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferException.Unreachable;
 import io.spillway.transfer.bucket.VersionScan;
+import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.folder.Posix;
 
 /** Takes a job through one {@linkplain Phase phase}. Any part of a phase may be repeated after a crash. */
@@ -41,7 +42,8 @@ final class FreeRun extends FreePass {
     private Share openShare() throws TransferException {
         return onlyReads()
                 ? jobs.access().openForReading(request.bucket().namespace(), request.folder())
-                : jobs.access().openForRemoving(request.bucket().namespace(), request.folder());
+                : jobs.access().openForRemoving(request.bucket().namespace(),
+                        AllowedFolders.recognize(request.folder(), id));
     }
 
     void advance() throws TransferException, ObjectStoreException, InterruptedException {
