@@ -26,6 +26,7 @@ import io.spillway.transfer.folder.ReadEvidence;
 final class ShareExamination {
     /** Other programs give these characters a meaning in patterns. */
     private static final Pattern FOREIGN_SYNTAX = Pattern.compile("[\\[{\\\\|]|^!");
+    private static final Set<String> NFS_WITHOUT_XATTRS = Set.of("2", "3", "4", "4.0", "4.1");
 
     private final FreeRequest request;
     private final Share share;
@@ -79,11 +80,23 @@ final class ShareExamination {
                         + patterns + ", so files that were meant to stay may go. Paths are relative to the share"))
                 .with(ShareClaims.READS_RECORDED, noReads.filter(_ -> selectsByReads))
                 .with(ShareClaims.ROOM, findLackOfRoom())
-                .with(ShareClaims.ATTRIBUTES_VISIBLE, Optional
-                        .of("the service lacks CAP_SYS_ADMIN, so it cannot see extended attributes named trusted.*."
-                                + " They are lost with any file that has them")
-                        .filter(_ -> share.localPrivileges().filter(service -> !service.seesAllAttributes())
-                                .isPresent()));
+                .with(ShareClaims.ATTRIBUTES_VISIBLE, findHiddenAttributes());
+    }
+
+    private Optional<String> findHiddenAttributes() {
+        if (share.localPrivileges().filter(service -> !service.seesAllAttributes()).isPresent()) {
+            return Optional.of("the service lacks CAP_SYS_ADMIN, so it cannot see extended attributes named trusted.*."
+                    + " They are lost with any file that has them");
+        }
+        return findNfsVersion().filter(NFS_WITHOUT_XATTRS::contains).map(version -> "the share is mounted with NFS "
+                + version + ", which hides extended attributes named user.*. They are lost with any file that has"
+                + " them. Mount the share with vers=4.2, and offload it again");
+    }
+
+    private Optional<String> findNfsVersion() {
+        return share.fileSystem().startsWith("nfs")
+                ? MountTable.read().findNfsVersion(share.address())
+                : Optional.empty();
     }
 
     long neededBytes() {
@@ -107,9 +120,12 @@ final class ShareExamination {
         boolean existed = root.has(ShareNames.QUARANTINE);
         try (Quarantine quarantine = Quarantine.create(root)) {
             List<String> lost = probe.findLosses(quarantine.folder());
+            String remedy = lost.contains(ShareProbe.ACLS) && findNfsVersion().equals(Optional.of("3"))
+                    ? ". On NFS 3, the service needs CAP_FOWNER to set the ACLs of other users' files"
+                    : "";
             return found.with(ShareClaims.ATTRIBUTES_RESTORABLE, Optional.of("a put-back could not restore "
                     + String.join(", ", lost) + ", because the file system or its server does not let the service set"
-                    + " them").filter(_ -> !lost.isEmpty()));
+                    + " them" + remedy).filter(_ -> !lost.isEmpty()));
         } catch (IOException e) {
             if (Posix.reason(e).startsWith("No space left") && findLackOfRoom().isPresent()) {
                 return found.with(ShareClaims.ATTRIBUTES_RESTORABLE, Optional.of("the share is too full for the probe"

@@ -30,6 +30,8 @@ import io.spillway.transfer.folder.Xattrs;
  * by rules which its clients cannot see.
  */
 final class ShareProbe {
+    static final String ACLS = "ACLs";
+
     private static final int MAX_SAMPLES = 16;
     /** Each user has a descriptor of their own, and a sample takes about 20 round trips. */
     private static final int MAX_SMB_SAMPLES = 200;
@@ -97,7 +99,7 @@ final class ShareProbe {
                 "modification times", lost);
         for (Map.Entry<String, String> xattr : xattrs.entrySet()) {
             test(folder, file -> new Xattrs(file).set(xattr.getKey(), xattr.getValue()), _ -> true,
-                    FileAcls.isAcl(xattr.getKey()) ? "ACLs" : "the extended attribute " + xattr.getKey(), lost);
+                    FileAcls.isAcl(xattr.getKey()) ? ACLS : "the extended attribute " + xattr.getKey(), lost);
         }
         return List.copyOf(lost);
     }

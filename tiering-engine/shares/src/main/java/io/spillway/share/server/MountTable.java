@@ -30,6 +30,14 @@ public record MountTable(String text) {
                         (best, next) -> next.get(1).length() < best.get(1).length() ? best : next);
     }
 
+    /** Returns the version of NFS, such as 3 or 4.2, with which the kernel has mounted a folder. */
+    public Optional<String> findNfsVersion(String folder) {
+        List<String> mount = findMount(folder);
+        return Stream.of(mount.get(3).split(","))
+                .filter(option -> mount.get(2).startsWith("nfs") && option.startsWith("vers=")).findFirst()
+                .map(option -> option.substring("vers=".length()));
+    }
+
     /** Returns the {@code smb://} address of a folder that the kernel has mounted over SMB. */
     public Optional<String> findSmbAddress(String folder) {
         List<String> mount = findMount(folder).stream()
