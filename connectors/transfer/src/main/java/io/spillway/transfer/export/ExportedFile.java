@@ -219,7 +219,10 @@ public final class ExportedFile {
                 writeback.finish();
             }
             boolean owned = setAttributes(Posix.handle(descriptor), /* isNew= */ true);
-            if (sync && !destination.isSmbMount()) {
+            if (destination.isSmbMount()) {
+                // Making an open file read-only resets its modification time too.
+                Posix.setTimes(Posix.handle(descriptor), accessed, modified);
+            } else if (sync) {
                 writeback.finish();
             }
             return owned;
