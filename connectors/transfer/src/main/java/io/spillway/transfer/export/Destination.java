@@ -25,6 +25,7 @@ import io.spillway.transfer.export.TreeWriter.FolderObjects;
 import io.spillway.transfer.folder.FileAcls;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.MountTable;
 import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.folder.TopFolder;
 import io.spillway.transfer.folder.Xattrs;
@@ -72,7 +73,7 @@ final class Destination {
                 & (xattrs.containsKey(FileAcls.POSIX) && !xattrs.containsKey(FileAcls.POSIX_DEFAULT)
                         ? permissionsWithoutAcl
                         : mode);
-        fileSystem = Files.getFileStore(root).type();
+        fileSystem = MountTable.readFileSystem(root);
         sharesSyncs = Set.of("ext4", "xfs").contains(fileSystem)
                 && !System.getProperty("os.version").matches("([2-4]|5\\.[0-7])\\..*");
     }

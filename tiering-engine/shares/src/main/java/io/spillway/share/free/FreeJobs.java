@@ -26,11 +26,11 @@ import io.spillway.cluster.api.verdict.Check;
 import io.spillway.cluster.api.verdict.Result;
 import io.spillway.cluster.api.verdict.ShareClaims;
 import io.spillway.share.free.FreeProgress.Phase;
-import io.spillway.share.server.MountTable;
 import io.spillway.share.server.ShareAccess;
 import io.spillway.transfer.Tally.Amount;
 import io.spillway.transfer.TransferRequest.Folder;
 import io.spillway.transfer.folder.AllowedFolders;
+import io.spillway.transfer.folder.MountTable;
 
 /** Runs the jobs that free shares. Cancelling one moves its files from the quarantine back into place. */
 public final class FreeJobs extends JobRunner<FreeJob> {

@@ -9,9 +9,9 @@ import io.spillway.cluster.api.object.Ledger;
 import io.spillway.cluster.api.object.LedgerEntry;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.line.pace.Throttle;
-import io.spillway.share.server.MountTable;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.bucket.VersionScan;
+import io.spillway.transfer.folder.MountTable;
 import io.spillway.transfer.folder.Posix;
 
 /** Hands what was freed through a kernel SMB mount over to the {@code smb://} address of the same folder. */

@@ -10,7 +10,6 @@ import java.util.regex.Pattern;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.verdict.ShareClaims;
-import io.spillway.share.server.MountTable;
 import io.spillway.share.server.Share;
 import io.spillway.share.server.ShareFolder;
 import io.spillway.share.survey.SurveyedTree;
@@ -19,6 +18,7 @@ import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.TransferException.Refused;
 import io.spillway.transfer.folder.FileAttributes;
 import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.folder.MountTable;
 import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.folder.ReadEvidence;
 

@@ -17,6 +17,7 @@ import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileTree;
 import io.spillway.transfer.folder.LocalTree;
+import io.spillway.transfer.folder.MountTable;
 import io.spillway.transfer.folder.Posix;
 
 /** A folder of this machine, which may be the mount of a file server. */
@@ -29,7 +30,7 @@ public record LocalShare(Folder folder, AllowedFolders allowed, FileTree tree, S
     public static LocalShare open(Folder folder, AllowedFolders allowed) throws TransferException {
         try {
             return new LocalShare(folder, allowed, LocalTree.of(folder, allowed),
-                    Files.getFileStore(allowed.open(folder)).type(), Privileges.ofThisProcess());
+                    MountTable.readFileSystem(allowed.open(folder)), Privileges.ofThisProcess());
         } catch (IOException e) {
             throw new TransferException.Unreachable(
                     "the folder " + folder.path() + " cannot be used: " + Posix.reason(e));

@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-import io.spillway.share.server.MountTable;
 import io.spillway.share.smb.SmbTree;
 import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.folder.MountTable;
 
 /**
  * A tree to survey, with the facts of its mount.

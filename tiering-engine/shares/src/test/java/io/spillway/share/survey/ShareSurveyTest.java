@@ -15,12 +15,12 @@ import java.util.Set;
 import java.util.function.LongFunction;
 
 import io.spillway.policy.fact.Facts.ElapsedFact;
-import io.spillway.share.server.MountTable;
 import io.spillway.share.survey.FolderReader.Entry;
 import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.Libc;
+import io.spillway.transfer.folder.MountTable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -1,4 +1,4 @@
-package io.spillway.share.server;
+package io.spillway.transfer.folder;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -8,8 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-import io.spillway.transfer.folder.FileNames;
-
 /** The kernel's table of mounts. Reading it never waits for a server. */
 public record MountTable(String text) {
     public static MountTable read() {
@@ -18,6 +16,15 @@ public record MountTable(String text) {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /**
+     * Returns the type of the file system that holds a folder. Of several mounts at one path, as autofs and systemd make
+     * them, Java's {@code FileStore} names the hidden one.
+     */
+    public static String readFileSystem(Path folder) throws IOException {
+        String type = read().findMount(FileNames.text(folder.toRealPath())).get(2);
+        return type.isEmpty() ? Files.getFileStore(folder).type() : type;
     }
 
     /** Returns the fields of the innermost mount that holds the folder. A later mount hides an earlier one. */
