@@ -1,20 +1,22 @@
 #!/usr/bin/env bash
 # Runs the kernel's NFS server and clients in a User-Mode Linux guest that has no network beyond its own loopback.
+# Samba and the tools for the kernel's SMB client are installed there too.
 #   nfs-guest.sh SUITE                   builds the guest from the packages of a Debian suite, once
 #   nfs-guest.sh SUITE FOLDER [PATH...]  boots it; the guest sees FOLDER as /exchange, and each PATH read-only
 # The guest runs /exchange/1.sh, 2.sh and so on as they appear, and answers with N.out, N.err and then N.code. It has
 # an empty ext4 file system at /srv. It ends on SIGKILL, or after an hour at the latest. It needs root and mmdebstrap.
 set -euo pipefail
 suite=$1
-root=${XDG_CACHE_HOME:-$HOME/.cache}/spillway/nfs-guest-$suite
+packages=user-mode-linux,nfs-kernel-server,kmod,iproute2,mount,procps,e2fsprogs,acl,attr
+packages+=,samba,samba-vfs-modules,smbclient,cifs-utils
+root=${XDG_CACHE_HOME:-$HOME/.cache}/spillway/nfs-guest-$suite-$(cksum <<<"$packages" | cut -d' ' -f1)
 
 if [[ ! -d $root ]]; then
     mkdir -p "$(dirname "$root")"
     partial=$(mktemp -d "$root.XXXXXX")
     trap 'rm -rf --one-file-system "$partial"' EXIT
     chmod 755 "$partial"
-    mmdebstrap --quiet --variant=essential \
-        --include=user-mode-linux,nfs-kernel-server,kmod,iproute2,mount,procps,e2fsprogs,acl,attr "$suite" "$partial"
+    mmdebstrap --quiet --variant=essential --include="$packages" "$suite" "$partial"
     mv -T "$partial" "$root"
     trap - EXIT
 fi

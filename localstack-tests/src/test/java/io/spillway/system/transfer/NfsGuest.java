@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
@@ -15,7 +16,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A User-Mode Linux guest with the kernel's NFS server and clients. It sees this checkout and this JDK read-only, so
+ * A User-Mode Linux guest with the kernel's NFS server, Samba, and the kernel's clients for both. It sees this checkout and this JDK read-only, so
  * the command {@code spillway} runs there, as the unprivileged user of that name.
  */
 final class NfsGuest implements AutoCloseable {
@@ -45,6 +46,10 @@ final class NfsGuest implements AutoCloseable {
                 """.formatted(jdk, checkout);
         guest = new ProcessBuilder(SCRIPT, suite, exchange.toString(), jdk.toString(), checkout.toString())
                 .redirectErrorStream(true).redirectOutput(exchange.resolve("console").toFile()).start();
+    }
+
+    static Stream<String> suites() {
+        return Stream.of(System.getProperty("spillway.nfs.suites", "bookworm,trixie").split(","));
     }
 
     private static void install(String suite) throws IOException, InterruptedException {
@@ -77,6 +82,37 @@ final class NfsGuest implements AutoCloseable {
         CommandProcess run = run(script);
         assertThat(run.code()).as("%s\n%s%s", script, run.out(), run.err()).isZero();
         return run.out();
+    }
+
+    /** Starts a node that may free every folder in /mnt, and offloads the files that were idle for two years. */
+    void startAppliance(String capabilities) throws IOException {
+        sh("""
+                printf '%s:x:%s::/:/bin/false\\n' spillway 61000:61000 alice 61001:61001 bob 61002:61001 \\
+                    carol 61003:61003 >>/etc/passwd
+                install -d -m 700 -o spillway /srv/node
+                cat >/tmp/policy.yaml <<END
+                apiVersion: spillway/v1
+                policy: old
+                applies: { containers: ["*"] }
+                rules: [{ name: old, when: object.idle > days(730), then: { tier: cold } }]
+                END
+                """);
+        restartNode(capabilities);
+        sh("""
+                spillway target add cold --type directory --path /srv/node/cold --encryption off
+                spillway policy apply /tmp/policy.yaml --yes
+                spillway node folder add --free /mnt
+                """);
+    }
+
+    /** @param capabilities the service's {@code AmbientCapabilities}, in the notation of setpriv */
+    void restartNode(String capabilities) throws IOException {
+        sh("""
+                if pkill -u spillway java; then while pgrep -u spillway java; do sleep 0.5; done; fi
+                : >/tmp/node.log
+                capabilities=%s spillway serve >>/tmp/node.log 2>&1 &
+                until grep -q '^ready ' /tmp/node.log; do kill -0 $! || { cat /tmp/node.log; exit 1; }; sleep 1; done
+                """.formatted(capabilities));
     }
 
     private String read(String file) throws IOException {

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -28,7 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @Tag("nfs")
 @ParameterizedClass
-@MethodSource("suites")
+@MethodSource("io.spillway.system.transfer.NfsGuest#suites")
 class NfsShareIT {
     /** The service has no privileges, so it can set owners only if the server takes it for root. */
     private static final String AS_ROOT = "all_squash,anonuid=0,anongid=0";
@@ -45,41 +44,11 @@ class NfsShareIT {
     /** The name of this test's bucket, and of its folder in /srv on the server, in /mnt, and in the users' /net. */
     private String name;
 
-    static Stream<String> suites() {
-        return Stream.of(System.getProperty("spillway.nfs.suites", "bookworm,trixie").split(","));
-    }
-
     @BeforeParameterizedClassInvocation
     static void start(String suite, @TempDir Path exchange) throws Exception {
         guest = new NfsGuest(suite, exchange);
-        guest.sh("""
-                printf '%s:x:%s::/:/bin/false\\n' spillway 61000:61000 alice 61001:61001 bob 61002:61001 \\
-                    carol 61003:61003 >>/etc/passwd
-                ip address add 127.0.0.2/32 dev lo
-                install -d -m 700 -o spillway /srv/node
-                cat >/tmp/policy.yaml <<END
-                apiVersion: spillway/v1
-                policy: old
-                applies: { containers: ["*"] }
-                rules: [{ name: old, when: object.idle > days(730), then: { tier: cold } }]
-                END
-                """);
-        restartNode(NO_CAPABILITIES);
-        guest.sh("""
-                spillway target add cold --type directory --path /srv/node/cold --encryption off
-                spillway policy apply /tmp/policy.yaml --yes
-                spillway node folder add --free /mnt
-                """);
-    }
-
-    /** @param capabilities the service's {@code AmbientCapabilities}, in the notation of setpriv */
-    private static void restartNode(String capabilities) throws IOException {
-        guest.sh("""
-                if pkill -u spillway java; then while pgrep -u spillway java; do sleep 0.5; done; fi
-                : >/tmp/node.log
-                capabilities=%s spillway serve >>/tmp/node.log 2>&1 &
-                until grep -q '^ready ' /tmp/node.log; do kill -0 $! || { cat /tmp/node.log; exit 1; }; sleep 1; done
-                """.formatted(capabilities));
+        guest.startAppliance(NO_CAPABILITIES);
+        guest.sh("ip address add 127.0.0.2/32 dev lo");
     }
 
     @AfterParameterizedClassInvocation
@@ -189,13 +158,14 @@ class NfsShareIT {
     void freedFilesComeBackOverNfs3IfTheServiceHasCapFowner() throws Exception {
         createMessyShare("unprivileged", "3", AS_ROOT);
         offload();
-        assertThat(refuseFreeing()).contains("could not restore ACLs");
+        assertThat(refuseFreeing()).contains("could not restore ACLs", "CAP_FOWNER", "vers=4.2",
+                "--accept hidden-attributes");
 
-        restartNode("+fowner");
+        guest.restartNode("+fowner");
         try {
             freeAndPutBack("3");
         } finally {
-            restartNode(NO_CAPABILITIES);
+            guest.restartNode(NO_CAPABILITIES);
         }
     }
 
@@ -208,7 +178,7 @@ class NfsShareIT {
         assertThat(ask("spillway policy survey /mnt/" + name).get("files").asInt()).isEqualTo(9);
         offload();
         assertThat(describeColdFiles()).isEqualTo(before);
-        JsonNode job = ask(command("free-source", FREE));
+        JsonNode job = ask(command("free-source", FREE + (version.equals("3") ? " --accept hidden-attributes" : "")));
 
         assertThat(outcomes(job)).contains("hard_link team/first", "hard_link team/second");
         String hidden = ".spillway-quarantine/" + job.get("id").asText() + "/home/diary";
@@ -302,7 +272,7 @@ class NfsShareIT {
         JsonNode again = offload();
 
         assertThat(Operator.objects(again, "/progress/copied")).as(again.get("selection").toString()).isOne();
-        ask(command("free-source", FREE + " --accept unrestorable-attributes"));
+        ask(command("free-source", FREE + " --accept unrestorable-attributes,hidden-attributes"));
         assertThat(listFiles()).doesNotContain("team/contract");
     }
 
@@ -313,7 +283,7 @@ class NfsShareIT {
         offload();
         endGrace(ask(command("free-source", FREE)));
         export("root_squash");
-        onServer("rmdir .spillway-quarantine; find . -type d -exec setfacl -m u:spillway:rwx {} +");
+        onServer("find . -type d -exec setfacl -m u:spillway:rwx {} +");
         remount();
 
         CommandProcess first = guest.run(command("put-back", "--yes --wait --accept owner-not-set,acl"));
