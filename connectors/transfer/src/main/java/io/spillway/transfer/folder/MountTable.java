@@ -1,4 +1,4 @@
-package io.spillway.share.server;
+package io.spillway.transfer.folder;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -7,8 +7,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-
-import io.spillway.transfer.folder.FileNames;
 
 /** The kernel's table of mounts. Reading it never waits for a server. */
 public record MountTable(String text) {
@@ -20,6 +18,15 @@ public record MountTable(String text) {
         }
     }
 
+    /**
+     * Returns the type of the file system that holds a folder. Of several mounts at one path, as autofs and systemd make
+     * them, Java's {@code FileStore} names the hidden one.
+     */
+    public static String readFileSystem(Path folder) throws IOException {
+        String type = read().findMount(FileNames.text(folder.toRealPath())).get(2);
+        return type.isEmpty() ? Files.getFileStore(folder).type() : type;
+    }
+
     /** Returns the fields of the innermost mount that holds the folder. A later mount hides an earlier one. */
     public List<String> findMount(String folder) {
         String escaped = folder.replace("\\", "\\134").replace(" ", "\\040").replace("\t", "\\011") + "/";
@@ -28,6 +35,14 @@ public record MountTable(String text) {
                         && (mount.get(1).equals("/") || escaped.startsWith(mount.get(1) + "/")))
                 .reduce(List.of("", "", "", ""),
                         (best, next) -> next.get(1).length() < best.get(1).length() ? best : next);
+    }
+
+    /** Returns the version of NFS, such as 3 or 4.2, with which the kernel has mounted a folder. */
+    public Optional<String> findNfsVersion(String folder) {
+        List<String> mount = findMount(folder);
+        return Stream.of(mount.get(3).split(","))
+                .filter(option -> mount.get(2).startsWith("nfs") && option.startsWith("vers=")).findFirst()
+                .map(option -> option.substring("vers=".length()));
     }
 
     /** Returns the {@code smb://} address of a folder that the kernel has mounted over SMB. */
