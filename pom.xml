@@ -421,7 +421,7 @@
                 <goals><goal>enforce</goal></goals>
                 <configuration>
                   <rules>
-                    <requireMavenVersion><version>[3.9,)</version></requireMavenVersion>
+                    <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
                     <requireJavaVersion><version>[25,)</version><message>Maven has to run on a JDK 25; ./mvnw finds one by itself.</message></requireJavaVersion>
                     <banDuplicatePomDependencyVersions/>
                     <requirePluginVersions><unCheckedPluginList>org.apache.maven.plugins:maven-deploy-plugin,org.apache.maven.plugins:maven-site-plugin</unCheckedPluginList></requirePluginVersions>
