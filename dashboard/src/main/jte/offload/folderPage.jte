@@ -31,11 +31,12 @@ button { font: inherit; padding: .25rem .8rem; white-space: nowrap; }
 @if(page.problem().isPresent())<p class="problem" role="alert">${page.problem().get()}</p>@endif
 @if(page.progress().isPresent())
 <p role="status">${page.progress().get()} You may close this page.</p>
-@elseif(!page.files().isEmpty())
+@elseif(!page.files().isEmpty() || page.hidesFiles())
 <p>These files were moved from the folder to the archive. A file that you put back appears in its folder again, for the
 same people as before. Subfolders have notes and links of their own.</p>
 <form method="post">
 <button name="file" value="*">Put all back</button>
+@if(page.hidesFiles())<p>Files that not all users of this folder may see are not named here. They return with all others.</p>@endif
 <table>
 <thead><tr><th scope="col">File</th><th scope="col" class="n">Last changed</th><th scope="col" class="n">Size</th><td></td></tr></thead>
 <tbody>

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 import io.spillway.admin.AuditAnswer;
 import io.spillway.appliance.configuration.SelfServiceConfiguration;
@@ -32,11 +33,13 @@ import io.spillway.share.free.FreeJobs;
 import io.spillway.share.free.ReplacedFolders;
 import io.spillway.share.free.ShareLedger;
 import io.spillway.share.server.Share;
+import io.spillway.share.server.ShareFolder;
 import io.spillway.transfer.Finding;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferRequest.Option;
 import io.spillway.transfer.bucket.VersionScan;
+import io.spillway.transfer.folder.FileAttributes;
 import io.spillway.transfer.folder.FileMetadata;
 import io.spillway.transfer.job.CopyAssessment;
 import io.spillway.transfer.job.TransferJob;
@@ -109,7 +112,7 @@ public final class SelfService {
             if (!link.revoked() && request.file.isEmpty() && job.filter(it -> !it.state().isOver()).isPresent()) {
                 // The page asks every second, and names no file, so this is not audited.
                 return new Reply(200, newPage(link.place(), Optional.empty(), job.map(SelfService::describeProgress),
-                        List.of(), Optional.empty()));
+                        List.of(), false, Optional.empty()));
             }
             return AuditLog.hasCapacity() ? answerAndAudit(link, request, job) : busy();
         } catch (ObjectStoreException e) {
@@ -162,24 +165,34 @@ public final class SelfService {
         Optional<String> last = found.size() > PAGE_SIZE
                 ? Optional.of(found.get(PAGE_SIZE - 1).key().value())
                 : Optional.of(scan.position()).filter(_ -> scan.hasNext());
-        List<FolderPage.File> files = keepOwn(ledger, ledger.load(found.stream().limit(PAGE_SIZE).toList())).stream()
-                .map(version -> {
-                    String name = version.ref().key().value().substring(start);
-                    return new FolderPage.File(name, encode(name), version.size(),
-                            FileMetadata.time(version.attributes().metadata(), "mtime"));
-                }).toList();
+        List<ObjectStat> freed = ledger.load(found.stream().limit(PAGE_SIZE).toList());
+        List<FolderPage.File> files = keepVisible(ledger, place.folder(), freed).stream().map(version -> {
+            String name = version.ref().key().value().substring(start);
+            return new FolderPage.File(name, encode(name), version.size(),
+                    FileMetadata.time(version.attributes().metadata(), "mtime"));
+        }).toList();
         return new Reply(200,
-                newPage(place, problem, Optional.empty(), files, last.map(key -> encode(key.substring(start)))));
+                newPage(place, problem, Optional.empty(), files, files.size() < freed.size(),
+                        last.map(key -> encode(key.substring(start)))));
     }
 
-    /** Leaves out the files of an earlier folder of the same name, which had other users. */
-    private List<ObjectStat> keepOwn(ShareLedger ledger, List<ObjectStat> versions)
+    /** Leaves out the files whose names the server hides from some users, and those of an earlier folder of this name. */
+    private List<ObjectStat> keepVisible(ShareLedger ledger, String folder, List<ObjectStat> versions)
             throws Declined, ObjectStoreException {
         try (Share share = freeJobs.access().openRecorded(ledger.bucket().namespace(), ledger.address())) {
             var replaced = new ReplacedFolders(share, ledger);
+            if (!share.tree().exists(folder)) {
+                share.tree().requireReachable();
+                throw new Declined(409, "This folder was moved or deleted since its files were archived." + ASK);
+            }
+            Predicate<Map<String, String>> isVisible;
+            try (ShareFolder root = share.openRoot(); ShareFolder opened = root.openFolder(folder)) {
+                isVisible = opened.newVisibilityTest();
+            }
             List<ObjectStat> own = new ArrayList<>();
             for (ObjectStat version : versions) {
-                if (replaced.findAbove(version).isEmpty()) {
+                if (replaced.findAbove(version).isEmpty()
+                        && isVisible.test(FileAttributes.storedIn(version).orElse(FileAttributes.PLAIN).xattrs())) {
                     own.add(version);
                 }
             }
@@ -305,10 +318,10 @@ public final class SelfService {
     }
 
     private String newPage(Place place, Optional<String> problem, Optional<String> progress,
-            List<FolderPage.File> files,
+            List<FolderPage.File> files, boolean hidesFiles,
             Optional<String> next) {
         String path = (place.share() + "/" + place.folder()).replaceFirst("/$", "");
-        return new FolderPage(path.substring(path.lastIndexOf('/') + 1), problem, progress, files, next,
+        return new FolderPage(path.substring(path.lastIndexOf('/') + 1), problem, progress, files, hidesFiles, next,
                 configuration.helpdesk()).render();
     }
 
@@ -317,8 +330,9 @@ public final class SelfService {
     }
 
     Reply fail(int status, String problem) {
-        return new Reply(status, new FolderPage("", Optional.of(problem), Optional.empty(), List.of(), Optional.empty(),
-                configuration.helpdesk()).render());
+        return new Reply(status,
+                new FolderPage("", Optional.of(problem), Optional.empty(), List.of(), false, Optional.empty(),
+                        configuration.helpdesk()).render());
     }
 
     /** Browsers change the line ends in a form's values, and a name may have some. */

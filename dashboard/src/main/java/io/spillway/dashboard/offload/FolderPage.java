@@ -13,9 +13,11 @@ import gg.jte.output.StringOutput;
  *
  * @param folder the folder's own name, without its path
  * @param progress present while files are on their way, and the page reloads itself
+ * @param hidesFiles whether the folder has further freed files, which not all its users may see
  * @param next the query of the following page of files
  */
 public record FolderPage(String folder, Optional<String> problem, Optional<String> progress, List<File> files,
+        boolean hidesFiles,
         Optional<String> next, Optional<String> helpdesk) {
     /** @param id what the file's button sends */
     public record File(String name, String id, long size, Optional<Instant> modified) {}

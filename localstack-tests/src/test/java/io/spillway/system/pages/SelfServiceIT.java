@@ -126,7 +126,7 @@ class SelfServiceIT {
                 () -> http
                         .sendAsync(HttpRequest.newBuilder(URI.create(progress)).build(),
                                 HttpResponse.BodyHandlers.ofString())
-                        .join().body().contains("Not every file could be put back"));
+                        .join().body().contains("was moved or deleted"));
         assertThat(share.resolve("wandering")).doesNotExist();
     }
 

@@ -35,7 +35,9 @@ public final class Samba implements AutoCloseable {
     public enum Kind {
         UNIX("server smb encrypt = off", ""),
         WINDOWS("", "vfs objects = acl_xattr streams_xattr\nserver smb encrypt = required"),
-        RECYCLING("", "vfs objects = recycle\nrecycle:repository = .recycle/%U\nrecycle:keeptree = yes"),
+        /** It has a recycle bin, and hides the files that a user may not read. */
+        RECYCLING("",
+                "hide unreadable = yes\nvfs objects = recycle\nrecycle:repository = .recycle/%U\nrecycle:keeptree = yes"),
         /** New files belong to the owner of their folder, and the recycle bin leaves out the quarantine. */
         INHERITING("", "inherit owner = yes\nvfs objects = recycle\nrecycle:exclude_dir = .spillway-quarantine"),
         /** Its streams may be larger than extended attributes. It speaks SMB 3.0, which has another cipher. */

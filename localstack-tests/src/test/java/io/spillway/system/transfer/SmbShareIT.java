@@ -359,6 +359,23 @@ class SmbShareIT {
     }
 
     @Test
+    void aNoteNamesNoFileThatTheServerHasHiddenFromOneOfItsReaders() throws Exception {
+        useShare(Kind.RECYCLING, "hidden");
+        for (String file : List.of("team/minutes", "team/dismissal", "home/diary")) {
+            oldFile(folder, file, 100);
+        }
+        sh(folder, "chown -R 61001:61001 .; chmod 700 home; chmod 600 team/dismissal home/diary");
+        assertThat(samba.client("bob", "ls " + name + "/team/*")).contains("minutes").doesNotContain("dismissal");
+        offload();
+
+        free("1d", "--accept", "recycle-bin");
+
+        assertThat(folder.resolve("team/" + NOTE)).content().contains("minutes", "not named")
+                .doesNotContain("dismissal");
+        assertThat(folder.resolve("home/" + NOTE)).content().contains("diary");
+    }
+
+    @Test
     void theOwnerOfTheShareDoesNotInheritTheQuarantine() throws Exception {
         useShare(Kind.INHERITING, "inherited");
         oldFile(folder, "home/diary", 100);

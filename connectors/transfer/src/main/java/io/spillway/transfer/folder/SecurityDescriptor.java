@@ -9,6 +9,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The owner, group and ACL of a file (MS-DTYP 2.4.6). Entries keep their bytes, so that unknown kinds survive. Two
@@ -45,7 +46,11 @@ public record SecurityDescriptor(int control, String owner, String group, Option
     private static final HexFormat HEX = HexFormat.of();
 
     /** @param trustee the rest of the entry in hex, which is a SID for the usual types */
-    public record Entry(int type, int flags, int mask, String trustee) {}
+    public record Entry(int type, int flags, int mask, String trustee) {
+        private boolean reads() {
+            return (mask & LISTING) != 0;
+        }
+    }
 
     public static SecurityDescriptor parse(ByteBuffer bytes) throws IOException {
         try {
@@ -120,17 +125,37 @@ public record SecurityDescriptor(int control, String owner, String group, Option
                 || entry.trustee.equals(owner) || PRIVILEGED.contains(entry.trustee));
     }
 
+    /** Returns whether all who may list a folder surely may read this file. It knows nothing of the members of groups. */
+    public boolean admitsListersOf(SecurityDescriptor folder) {
+        List<Entry> own = effectiveEntries();
+        if (own.stream().anyMatch(entry -> entry.type != ALLOW && (entry.type != DENY || entry.reads()))) {
+            return false;
+        }
+        Set<String> readers = own.stream().filter(Entry::reads).map(Entry::trustee).collect(Collectors.toSet());
+        // On Samba, an entry that allows no reading keeps its trustee from the rights of everybody.
+        boolean isPublic = readers.contains(EVERYONE)
+                && own.stream().allMatch(entry -> entry.type != ALLOW || readers.contains(entry.trustee));
+        return isPublic || folder.effectiveEntries().stream().filter(entry -> entry.type != DENY && entry.reads())
+                .allMatch(entry -> PRIVILEGED.contains(entry.trustee)
+                        || readers.contains(entry.trustee) && !entry.trustee.equals(EVERYONE));
+    }
+
+    private List<Entry> effectiveEntries() {
+        return entries.orElse(List.of(new Entry(ALLOW, 0, FULL_CONTROL, EVERYONE))).stream()
+                .filter(entry -> (entry.flags & INHERIT_ONLY) == 0).toList();
+    }
+
     /** Returns the ACL of a file that one user may change, and that those may read who may list this folder. */
     public SecurityDescriptor toReadersOfFile(String writer) {
         List<Entry> readers = new ArrayList<>(List.of(new Entry(ALLOW, 0, FULL_CONTROL, writer)));
-        for (Entry entry : entries.orElse(List.of(new Entry(ALLOW, 0, FULL_CONTROL, EVERYONE)))) {
-            boolean lists = (entry.mask & LISTING) != 0;
+        for (Entry entry : effectiveEntries()) {
+            boolean lists = entry.reads();
             if (entry.type != ALLOW && entry.type != DENY) {
                 // The entry has a condition, and may keep somebody out.
                 return privateFileOf(writer);
             }
             // An entry that allows nothing still matters: on Samba, it keeps a group from the rights of everybody.
-            if ((entry.flags & INHERIT_ONLY) == 0 && !entry.trustee.equals(writer) && (lists || entry.type == ALLOW)) {
+            if (!entry.trustee.equals(writer) && (lists || entry.type == ALLOW)) {
                 readers.add(
                         new Entry(entry.type, 0, !lists ? 0 : entry.type == ALLOW ? READ : READ_DATA, entry.trustee));
             }

@@ -14,6 +14,7 @@ import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.share.server.Descriptor;
 import io.spillway.share.server.Share;
 import io.spillway.share.server.ShareFolder;
+import io.spillway.transfer.folder.FileAttributes;
 import io.spillway.transfer.folder.FileMetadata;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.FileTree;
@@ -40,7 +41,10 @@ final class CheckedFile {
     /** Describes a file that is gone, as far as a note needs it. */
     static CheckedFile of(String name, ObjectStat copy) {
         Instant modified = FileMetadata.time(copy.attributes().metadata(), "mtime").orElse(copy.modified());
-        return new CheckedFile(name, new FileStatus(FileStatus.FILE, 0, 0, copy.size(), modified, modified, modified));
+        var file = new CheckedFile(name,
+                new FileStatus(FileStatus.FILE, 0, 0, copy.size(), modified, modified, modified));
+        file.setObject(copy);
+        return file;
     }
 
     /** Returns the folder of a relative path, which is empty or ends in a slash. */
@@ -72,6 +76,10 @@ final class CheckedFile {
 
     ObjectStat object() {
         return Objects.requireNonNull(object);
+    }
+
+    Map<String, String> storedXattrs() {
+        return findObject().flatMap(FileAttributes::storedIn).orElse(FileAttributes.PLAIN).xattrs();
     }
 
     Optional<ObjectStat> findObject() {

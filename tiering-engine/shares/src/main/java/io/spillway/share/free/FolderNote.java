@@ -8,6 +8,8 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.name.Shell;
@@ -38,8 +40,13 @@ record FolderNote(ShareFolder folder, String owner) {
                 + (request.bucket().namespace().isDefault() ? "" : " --namespace " + request.bucket().namespace());
         var text = new StringBuilder("\n%sMoved on %s. This command puts back the whole folder:\n%s\n"
                 .formatted(advice, LocalDate.ofInstant(now, ZoneOffset.UTC), command));
-        files.forEach(file -> text.append("  - %s\t(modified %s, %s bytes)\n".formatted(escape(file.fileName()),
+        Predicate<Map<String, String>> isVisible = folder.newVisibilityTest();
+        List<CheckedFile> named = files.stream().filter(file -> isVisible.test(file.storedXattrs())).toList();
+        named.forEach(file -> text.append("  - %s\t(modified %s, %s bytes)\n".formatted(escape(file.fileName()),
                 file.status().modified().truncatedTo(ChronoUnit.SECONDS), file.status().size())));
+        if (named.size() < files.size()) {
+            text.append("  Files that not all users of this folder may see are not named here.\n");
+        }
         folder.requireInPlace();
         if (!folder.has(ShareNames.NOTE)) {
             folder.createFile(ShareNames.NOTE, owner);

@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.FileTree;
@@ -86,6 +88,11 @@ public sealed interface ShareFolder extends Closeable permits Descriptor, SmbFol
 
     /** Deletes a folder, unless it is missing or has entries. */
     void deleteIfEmpty(String name) throws IOException;
+
+    /** Returns a test of a file's stored attributes: whether all who may list this folder saw the file's name. */
+    default Predicate<Map<String, String>> newVisibilityTest() throws IOException {
+        return _ -> true;
+    }
 
     /** Returns the recycle bin in which the server keeps the files that are deleted in this folder. */
     default Optional<String> findRecycleBin() throws IOException {

@@ -6,7 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileSystemException;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 import io.spillway.share.smb.SmbTree;
 import io.spillway.transfer.folder.FileStatus;
@@ -113,6 +115,11 @@ public record SmbFolder(SmbTree share, String path) implements ShareFolder {
         } catch (DirectoryNotEmptyException | FileTree.InUseException _) {
             // The job reports the files that could not return.
         }
+    }
+
+    @Override
+    public Predicate<Map<String, String>> newVisibilityTest() throws IOException {
+        return share.writer().newVisibilityTest(path);
     }
 
     @Override

@@ -20,8 +20,11 @@ import java.util.concurrent.TimeoutException;
 import com.hierynomus.mserref.NtStatus;
 import com.hierynomus.mssmb2.SMB2Dialect;
 import com.hierynomus.mssmb2.SMB2Packet;
+import com.hierynomus.mssmb2.SMB2ShareFlags;
 import com.hierynomus.mssmb2.SMB3EncryptionCipher;
 import com.hierynomus.mssmb2.SMBApiException;
+import com.hierynomus.mssmb2.messages.SMB2TreeConnectRequest;
+import com.hierynomus.mssmb2.messages.SMB2TreeConnectResponse;
 import com.hierynomus.protocol.commons.socket.ProxySocketFactory;
 import com.hierynomus.security.AEADBlockCipher;
 import com.hierynomus.security.SecurityException;
@@ -32,6 +35,7 @@ import com.hierynomus.smbj.SmbConfig;
 import com.hierynomus.smbj.auth.AuthenticationContext;
 import com.hierynomus.smbj.auth.NtlmAuthenticator;
 import com.hierynomus.smbj.common.SMBRuntimeException;
+import com.hierynomus.smbj.common.SmbPath;
 import com.hierynomus.smbj.connection.Connection;
 import com.hierynomus.smbj.session.SMB2GuestSigningRequiredException;
 import com.hierynomus.smbj.session.Session;
@@ -60,6 +64,8 @@ final class SmbConnection implements AutoCloseable {
     private final Session session;
     private final long treeId;
     private final Semaphore requests = new Semaphore(MAX_REQUESTS);
+    private final SmbPath sharePath;
+    private volatile @Nullable Boolean hidesUnreadable;
     private volatile @Nullable String failure;
 
     /** The server does not accept the account. Another attempt could lock it. */
@@ -111,6 +117,7 @@ final class SmbConnection implements AutoCloseable {
     }
 
     SmbConnection(SmbAddress address, SmbCredentials credentials) throws IOException {
+        sharePath = new SmbPath(address.server(), address.share());
         SmbConfig config = SmbConfig.builder().withSigningRequired(true).withEncryptData(true)
                 .withSecurityProvider(new Ciphers()).withAuthenticators(List.of(new NtlmAuthenticator.Factory()))
                 .withSocketFactory(new NoDelaySockets()).withTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).build();
@@ -156,6 +163,18 @@ final class SmbConnection implements AutoCloseable {
     private static String nameOf(long status) {
         NtStatus known = NtStatus.valueOf(status);
         return known == NtStatus.STATUS_OTHER ? "NT status 0x%08X".formatted(status) : known.name();
+    }
+
+    /** Returns whether the share hides the names of files from users who may not read them. smbj drops this flag. */
+    boolean hidesUnreadableFiles() throws IOException {
+        Boolean hides = hidesUnreadable;
+        if (hides == null) {
+            var response = (SMB2TreeConnectResponse) call("",
+                    (dialect, sessionId, _) -> new SMB2TreeConnectRequest(dialect, sharePath, sessionId));
+            hides = response.getShareFlags().contains(SMB2ShareFlags.SMB2_SHAREFLAG_ACCESS_BASED_DIRECTORY_ENUM);
+            hidesUnreadable = hides;
+        }
+        return hides;
     }
 
     int blockBytes() {

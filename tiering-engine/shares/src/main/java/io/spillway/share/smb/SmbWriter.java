@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 import com.hierynomus.msdtyp.AccessMask;
 import com.hierynomus.mssmb2.SMB2CreateDisposition;
@@ -21,6 +22,7 @@ import com.hierynomus.mssmb2.SMB2ShareAccess;
 import io.spillway.share.smb.SmbAttributes.Loss;
 import io.spillway.share.smb.SmbTree.Opened;
 import io.spillway.transfer.ShareNames;
+import io.spillway.transfer.folder.FileAcls;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.FileTree;
 import io.spillway.transfer.folder.SecurityDescriptor;
@@ -187,6 +189,22 @@ public final class SmbWriter {
         try (Opened file = openChecked(name, checked, CHANGE_ACL, SMB2ShareAccess.ALL)) {
             file.handle().setSecurity(folder.toReadersOfFile(file.handle().readSecurity().owner()));
         }
+    }
+
+    /** Returns a test of a file's attributes: whether all who may list this folder saw the file's name there. */
+    public Predicate<Map<String, String>> newVisibilityTest(String folder) throws IOException {
+        if (!tree.connection().hidesUnreadableFiles()) {
+            return _ -> true;
+        }
+        SecurityDescriptor listers = readSecurity(folder);
+        return attributes -> {
+            try {
+                String stored = attributes.get(FileAcls.SMB);
+                return stored != null && SecurityDescriptor.parse(stored).admitsListersOf(listers);
+            } catch (IOException _) {
+                return false;
+            }
+        };
     }
 
     /** Appends bytes durably. */
