@@ -39,7 +39,7 @@ final class SteppedClock {
         try (InputStream text = Objects.requireNonNull(SteppedClock.class.getResourceAsStream("stepped-clock.c"))) {
             Files.copy(text, source);
         }
-        if (Programs.start(new ProcessBuilder("cc", "-O2", "-shared", "-fPIC",
+        if (Programs.start(new ProcessBuilder("cc", "-std=c23", "-O2", "-shared", "-fPIC",
                 "-DSTEPS=\"" + file + "\"", "-o", library.toString(), source.toString(), "-ldl").inheritIO())
                 .waitFor() != 0) {
             throw new IOException("cc could not build the stepped clock; its messages are above");

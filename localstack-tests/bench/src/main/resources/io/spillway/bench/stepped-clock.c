@@ -14,23 +14,23 @@
 #include <time.h>
 #include <unistd.h>
 
-#define REAL(name) static __typeof__(name) *real; if (!real) real = dlsym(RTLD_NEXT, #name)
+#define REAL(name) static typeof(name) *real; if (!real) real = dlsym(RTLD_NEXT, #name)
 
 // The first entry has the number of steps in place of a time, and the offset 0.
 static const struct step { int64_t real_millis, offset_seconds; } none;
 static const volatile struct step *steps = &none;
 #define LAST steps[0].real_millis
 
-__attribute__((constructor)) static void map_steps(void) {
+[[gnu::constructor]] static void map_steps(void) {
     int file = open(STEPS, O_RDONLY);
-    steps = mmap(NULL, lseek(file, 0, SEEK_END), PROT_READ, MAP_SHARED, file, 0);
+    steps = mmap(nullptr, lseek(file, 0, SEEK_END), PROT_READ, MAP_SHARED, file, 0);
     if (steps == MAP_FAILED) abort();
     close(file);
 }
 
 // Ratis would take a step for a pause of the JVM, and each new term would drop the leader's state with its leaks.
 static int64_t offset(void) {
-    static __thread int64_t step, seconds;
+    static thread_local int64_t step, seconds;
     if (step != LAST) {
         char thread[16];
         prctl(PR_GET_NAME, thread);
