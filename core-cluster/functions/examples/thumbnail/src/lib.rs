@@ -5,7 +5,7 @@
 use jpeg_decoder::PixelFormat;
 use png::ColorType;
 use spillway::{Error, Input, Object, Output, Record, Result};
-use std::io::{Read, Write};
+use std::io::{Cursor, Read, Write};
 
 spillway::handler!(thumbnail);
 
@@ -65,10 +65,10 @@ fn convert(file: &[u8], size: u16) -> Result<Vec<u8>> {
 }
 
 fn decode_png(file: &[u8]) -> Option<Image> {
-    let mut decoder = png::Decoder::new(file);
+    let mut decoder = png::Decoder::new(Cursor::new(file));
     decoder.set_transformations(png::Transformations::normalize_to_color8());
     let mut reader = decoder.read_info().ok()?;
-    let mut pixels = vec![0; reader.output_buffer_size()];
+    let mut pixels = vec![0; reader.output_buffer_size()?];
     let frame = reader.next_frame(&mut pixels).ok()?;
     Some(Image { width: frame.width as usize, height: frame.height as usize, color: frame.color_type, pixels })
 }
