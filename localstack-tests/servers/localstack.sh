@@ -13,7 +13,9 @@ server=localstack
 title=LocalStack
 health=/_localstack/health
 options=
-# LocalStack 4.14 needs exactly Python 3.13: on 3.11 it answers its health check and fails every S3 call.
+# 2026.3.0 is the last release of localstack-core, the server that runs without an account or Docker.
+# It needs exactly Python 3.13. From 3.14 on, it and moto-ext demand conflicting versions of aws-sam-translator, and
+# their pydantic has no build for 3.15.
 python_wanted='Python 3.13'
 python_check='sys.version_info[:2] == (3, 13)'
 
