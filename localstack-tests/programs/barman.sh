@@ -4,11 +4,11 @@ source "$(dirname "$0")/postgres.sh"
 
 # PyPI has psycopg2 only as source.
 from_python() {
-    from_conda python=3.13 pip psycopg2
+    from_conda "python=$python_version" pip psycopg2
     pip_install "$@"
 }
 
-require_copy python barman==3.20.1 'boto3==1.43.*'
+require_copy python barman==3.20.1 'boto3==1.45.*'
 sed -i '1c#!/usr/bin/env python' python/bin/barman*
 connect
 archive=(--endpoint-url "$AWS_ENDPOINT_URL" s3://barman main)

@@ -2,7 +2,7 @@
 # shellcheck source=common.sh
 source "$(dirname "$0")/common.sh"
 
-require pypi 'boto3==1.43.*'
+require pypi 'boto3==1.45.*'
 connect
 sample_files 10M
 public_key=$(openssl x509 -in s3.crt -pubkey -noout | openssl pkey -pubin -outform der | openssl sha256 -binary | base64)

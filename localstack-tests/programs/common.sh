@@ -5,6 +5,8 @@ set -euo pipefail
 
 here=$(cd "$(dirname "$0")" && pwd)
 program=$(basename "$0" .sh)
+# This is 3.14 until PyIceberg, and the psycopg2 that Barman needs, have builds for 3.15.
+python_version=$(<"$here/../../.python-version")
 trap 'echo "$program.sh: line $LINENO failed: $BASH_COMMAND" >&2' ERR
 
 from_conda() {
@@ -16,7 +18,7 @@ pip_install() {
 }
 
 from_pypi() {
-    from_conda python=3.13 pip
+    from_conda "python=$python_version" pip
     pip_install "$@"
 }
 
@@ -37,7 +39,7 @@ from_maven() {
 
 # require SOURCE PACKAGE...: installs once, with from_SOURCE, into the user's cache, and sets $prefix and PATH.
 require() {
-    prefix=${XDG_CACHE_HOME:-$HOME/.cache}/spillway/programs/$1-$(echo "$*" | sha256sum | cut -c1-16)
+    prefix=${XDG_CACHE_HOME:-$HOME/.cache}/spillway/programs/$1-$(echo "$* $python_version" | sha256sum | cut -c1-16)
     mkdir -p "$(dirname "$prefix")"
     (
         flock 9

@@ -3,7 +3,8 @@
 source "$(dirname "$0")/common.sh"
 
 # DuckDB loads only extensions that its makers signed. This wheel repackages one; conda-forge's build is unsigned.
-require pypi duckdb-{cli,extension-httpfs}==1.5.5
+# The program must have the version of the extension's newest wheel.
+require pypi duckdb-{cli,extension-httpfs}==2.0.0
 connect
 duckdb -bail <<SQL
 SET autoinstall_known_extensions = false;

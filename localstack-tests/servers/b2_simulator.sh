@@ -16,12 +16,12 @@ server=b2_simulator
 title='the B2 simulator'
 health=/simulator/statistics
 options=' [OPTIONS]'
-python_wanted='Python 3.11 or newer'
-python_check='sys.version_info >= (3, 11)'
+python_wanted='Python 3.14 or newer'
+python_check='sys.version_info >= (3, 14)'
 
 pythons() {
-    printf '%s\n' python3 python3.13 python3.12 python3.11 \
-        "${PYENV_ROOT:-$HOME/.pyenv}"/versions/3.1[1-9].*/bin/python3 /opt/pyenv/versions/3.1[1-9].*/bin/python3
+    printf '%s\n' python3 python3.15 python3.14 \
+        "${PYENV_ROOT:-$HOME/.pyenv}"/versions/3.1[4-9].*/bin/python3 /opt/pyenv/versions/3.1[4-9].*/bin/python3
 }
 
 # The package lies beside this script, where no compiled files are to appear.

@@ -35,7 +35,7 @@ install() {
     if [ ! -e "$venv/complete" ]; then
         python=$(find_python)
         [ -n "$python" ] || fail "found no $python_wanted (looked at SPILLWAY_PYTHON, PATH and pyenv's versions);" \
-            "install one, for instance by 'pyenv install 3.13', or name it in SPILLWAY_PYTHON"
+            "install one, for instance with pyenv, or name it in SPILLWAY_PYTHON"
         echo "installing $title into $venv (once, about a minute)" >&2
         rm -rf "$venv"
         "$python" -m venv "$venv"

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /** A Python in a virtual environment with the packages that a test needs. */
 public record PythonTool(Path python) {
     private static final String COMPLETE = "complete";
-    private static final int OLDEST_MINOR = 9;
+    private static final int OLDEST_MINOR = 14;
 
     /**
      * The Python with the packages of a lock file, in an environment under the user's cache folder that is named by the
@@ -76,8 +76,7 @@ public record PythonTool(Path python) {
             tried.add(python + ": " + made.output().lines().findFirst().orElse("no reason given"));
         }
         throw new IOException("no Python 3." + OLDEST_MINOR + " or newer that can make a virtual environment was found"
-                + " on the PATH or in ~/.pyenv/versions; install one (Debian: python3 and python3-venv). Tried: "
-                + tried);
+                + " on the PATH or in ~/.pyenv/versions; install one, for instance with pyenv. Tried: " + tried);
     }
 
     private static void fill(Path environment, byte[] lock, PythonTool tool)
