@@ -42,7 +42,7 @@ public final class Demo implements Callable<Integer> {
 
     @Option(names = "--cloud", paramLabel = "CLOUD", defaultValue = "directory", description = "The target: directory,"
             + " a local folder; localstack, an S3 simulator (needs Python 3.13); b2, a Backblaze B2 simulator (Python"
-            + " 3.11 or later); or azure, the emulator Azurite (Node 22 or micromamba). Default: ${DEFAULT-VALUE}.")
+            + " 3.14 or later); or azure, the emulator Azurite (Node 26 or micromamba). Default: ${DEFAULT-VALUE}.")
     private Cloud cloud = Cloud.DIRECTORY;
 
     @Option(names = "--sites", paramLabel = "NUMBER", defaultValue = "1", description = "2 shows site failover"
