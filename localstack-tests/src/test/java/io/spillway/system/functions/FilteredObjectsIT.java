@@ -36,7 +36,7 @@ class FilteredObjectsIT {
                 deploy(name, "created:box/in/", data);
                 assertThat(CommandProcess.within("function", "test", name, "box/picture", "--data", data).toString())
                         .containsPattern("access denied to (tag|write)_object on box/.*picture")
-                        .doesNotContain("succeeded");
+                        .contains("has not succeeded");
             }
         }
     }

@@ -107,7 +107,7 @@ class S3TierIT extends TierContract {
         assertThat(spillway(encrypted.toArray()).err()).contains("--layout native and --encryption on");
         addTarget("--layout", "native");
         CommandProcess list = spillway("target", "list");
-        assertThat(list.out()).as(list.err()).contains("layout native", "encryption off");
+        assertThat(list.out().replaceAll("\\s+", " ")).as(list.err()).contains("layout native", "encryption off");
 
         tierAll();
 
