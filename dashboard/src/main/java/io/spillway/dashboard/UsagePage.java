@@ -168,7 +168,7 @@ public class UsagePage {
                     .sorted(Map.Entry.comparingByKey()).map(in -> new Part(in.getKey(), in.getValue())).toList());
             long away = parts.stream().mapToLong(Part::bytes).sum();
             parts.addFirst(new Part(null, Math.max(0, bytes() - away)));
-            return parts;
+            return List.copyOf(parts);
         }
     }
 

@@ -82,7 +82,7 @@ final class DoctorCommand extends ConsoleCommand implements Callable<Integer> {
             status.alarms().forEach(alarm -> findings.add(new Finding(Severity.FAILURE,
                     "alarm since " + alarm.since() + ": " + alarm.subject() + ": " + alarm.message(),
                     alarm.remedy() + ": " + running.admin() + alarm.link())));
-            return findings;
+            return List.copyOf(findings);
         } catch (UnreachableException | RefusedException e) {
             return List.of(new Finding(Severity.FAILURE, "the appliance runs and does not answer: " + e.getMessage(),
                     "look at its log; if it stays so, restart it"));

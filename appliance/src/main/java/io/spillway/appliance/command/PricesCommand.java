@@ -82,25 +82,25 @@ final class PricesCommand extends ConsoleCommand {
                     "%nExamples:", "  spillway target prices check contract.yaml"})
     int check(@Parameters(paramLabel = "FILE", description = "The price book.") Path file) throws RefusedException {
         String text = text(file);
-        switch (PriceBooks.builtIn().with(text)) {
+        return switch (PriceBooks.builtIn().with(text)) {
             case PriceBooks.ParseResult.Accepted(PriceBooks books, List<Tariff> classes) -> {
                 books.notices().forEach(notice -> out().print(
                         (notice.misspelt() ? "" : "warning: ") + notice.problem().render(file.toString(), text)));
                 if (books.notices().stream().anyMatch(PriceNotice::misspelt)) {
-                    return Verdict.concludeQuietly(CommandClaims.test(false, "the price book is not valid"),
+                    yield Verdict.concludeQuietly(CommandClaims.test(false, "the price book is not valid"),
                             spec.commandLine());
                 }
                 out().println(file + " is valid; it has prices for " + classes.size() + " storage class"
                         + (classes.size() == 1 ? "" : "es"));
                 out().flush();
-                return ExitCode.DONE;
+                yield ExitCode.DONE;
             }
             case PriceBooks.ParseResult.Rejected(List<Problem> problems) -> {
                 problems.forEach(problem -> out().print(problem.render(file.toString(), text)));
-                return Verdict.concludeQuietly(CommandClaims.test(false, "the price book is not valid"),
+                yield Verdict.concludeQuietly(CommandClaims.test(false, "the price book is not valid"),
                         spec.commandLine());
             }
-        }
+        };
     }
 
     @Command(description = {"Enters a target's prices, in place of those entered before.",

@@ -57,7 +57,7 @@ final class Settings {
         for (String value : setting.values().stream().flatMap(text -> Stream.of(text.split(","))).toList()) {
             values.add(read(key, setting, value.strip()));
         }
-        return values;
+        return List.copyOf(values);
     }
 
     /** Returns the values of a key family, indexed by the NAME part of each key. */

@@ -38,6 +38,7 @@ final class RandomOperations implements AutoCloseable {
         }
     }
 
+    @SuppressWarnings("DistinctVarargsChecker") // Each call of file() or folder() picks a name at random.
     private Object apply(int operation) throws IOException {
         return switch (operation) {
             case 0 -> Files.write(file(), bytes());

@@ -297,7 +297,7 @@ public final class PolicyChecker {
                 }
             });
         }
-        return globs;
+        return List.copyOf(globs);
     }
 
     /** An active policy as this release parses it. */

@@ -168,7 +168,7 @@ final class RulesReader {
             });
         }
         steps.sort(Comparator.comparing((Step step) -> step.age().length()).reversed());
-        return steps;
+        return List.copyOf(steps);
     }
 
     /** An age is written as in conditions. */

@@ -88,12 +88,12 @@ public final class LifecycleJson {
             while (json.nextToken() != JsonToken.END_ARRAY) {
                 found.addAll(read(json, name, depth + 1));
             }
-            return found;
+            return List.copyOf(found);
         }
         if (json.currentToken() != JsonToken.START_OBJECT) {
             // Programs that know only floating-point numbers write 30.0.
             String text = json.currentToken().isNumeric() ? json.getText().replaceFirst("[.]0+$", "") : json.getText();
-            return json.currentToken() == JsonToken.VALUE_NULL ? found : List.of(new Element(name, text, found));
+            return json.currentToken() == JsonToken.VALUE_NULL ? List.of() : List.of(new Element(name, text, found));
         }
         while (json.nextToken() != JsonToken.END_OBJECT) {
             String field = json.currentName();

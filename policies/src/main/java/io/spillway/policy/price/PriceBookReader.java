@@ -216,7 +216,7 @@ final class PriceBookReader {
         if (before != Double.POSITIVE_INFINITY) {
             problems.add(node.at(), "the last step has an end", "leave \"upTo\" out of the last step");
         }
-        return steps;
+        return List.copyOf(steps);
     }
 
     private Money price(Fields fields, String key, Optional<Money> otherwise) {

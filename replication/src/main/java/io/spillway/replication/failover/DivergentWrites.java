@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -483,7 +484,7 @@ public final class DivergentWrites {
             if (head.partSizes().isEmpty() && head.etag().length() == 2 * ChecksumAlgorithm.MD5.length()) {
                 expected.put(ChecksumAlgorithm.MD5, HexFormat.of().parseHex(head.etag()));
             }
-            return expected;
+            return Collections.unmodifiableMap(expected);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.spillway.replication.failover;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -93,7 +94,7 @@ final class MetadataConflicts {
                 after = change.position();
             }
             if (changes.size() < PAGE_SIZE) {
-                return left;
+                return Collections.unmodifiableSet(left);
             }
         }
         return Set.of();

@@ -1,5 +1,6 @@
 package io.spillway.cloud.azure;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -61,7 +62,7 @@ final class AzureSpellings {
         } else if (fields.containsKey("type")) {
             if (!"azureblob".equals(fields.get("type"))) {
                 // Another remote of rclone.
-                return found;
+                return Collections.unmodifiableMap(found);
             }
             copy(fields, Map.of(ACCOUNT, "account", KEY, "key", ENDPOINT, "endpoint"), found);
             if ("true".equals(fields.get("usemsi"))) {
@@ -78,7 +79,7 @@ final class AzureSpellings {
         if (fields.containsKey("keyname")) {
             copy(fields, Map.of(KEY, "value"), found);
         }
-        return found;
+        return Collections.unmodifiableMap(found);
     }
 
     private static void copy(Map<String, String> fields, Map<String, String> spellings, Map<String, String> found) {

@@ -45,7 +45,7 @@ final class B2Removals {
         for (int i = 0; i < refs.size(); i++) {
             removals.add(resultOf(refs.get(i), running.get(i)));
         }
-        return removals;
+        return List.copyOf(removals);
     }
 
     /** Once the thread is interrupted, the pool ends without what it has not begun. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -96,7 +97,7 @@ public final class RecalledChunks implements LocalChunks {
             var rows = directory.singleMetachunks(container, versions.stream().map(Generation::version).toList())
                     .iterator();
             versions.forEach(version -> rows.next().flatMap(this::read).ifPresent(bytes -> found.put(version, bytes)));
-            return found;
+            return Collections.unmodifiableMap(found);
         } catch (ObjectStoreException _) {
             // The caller then reads each version as a client would, which reports the cause.
             return Map.of();

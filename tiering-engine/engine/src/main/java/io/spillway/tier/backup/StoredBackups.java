@@ -101,7 +101,7 @@ public record StoredBackups(List<Entry> all) {
             if (entry.name.compareTo(wanted) == 0 && (i + 1 == all.size() || !all.get(i + 1).name.equals(entry.name))) {
                 chain.addFirst(entry);
                 if (entry.name.parent().isEmpty()) {
-                    return chain;
+                    return List.copyOf(chain);
                 }
                 wanted = entry.name.parent().get();
             }

@@ -231,7 +231,7 @@ public final class PolicyPlans implements AutoCloseable {
                                         target, describeRestoreCost(target, amount)));
             }
         });
-        return warnings;
+        return List.copyOf(warnings);
     }
 
     private List<String> lostProtectionWarnings(Policy policy) {

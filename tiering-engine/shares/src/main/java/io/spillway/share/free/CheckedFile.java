@@ -124,14 +124,11 @@ final class CheckedFile {
     }
 
     void keepOnShare(IOException failure) {
-        if (failure instanceof NoSuchFileException) {
-            keepOnShare(Outcome.CHANGED, "it was moved or deleted meanwhile");
-        } else if (failure instanceof SourceFile.Changed) {
-            keepOnShare(Outcome.CHANGED, "it changed during the check");
-        } else if (failure instanceof FileTree.InUseException) {
-            keepOnShare(Outcome.IN_USE, "");
-        } else {
-            keepOnShare(Outcome.FAILED, Posix.reason(failure));
+        switch (failure) {
+            case NoSuchFileException _ -> keepOnShare(Outcome.CHANGED, "it was moved or deleted meanwhile");
+            case SourceFile.Changed _ -> keepOnShare(Outcome.CHANGED, "it changed during the check");
+            case FileTree.InUseException _ -> keepOnShare(Outcome.IN_USE, "");
+            default -> keepOnShare(Outcome.FAILED, Posix.reason(failure));
         }
     }
 

@@ -197,7 +197,7 @@ public final class OffsiteCopies {
             byPack.keySet().removeAll(found.verified().keySet());
             byPack.forEach((pack, kept) -> kept.forEach(file -> file.keepOnShare(Outcome.DAMAGED,
                     found.damaged().getOrDefault(pack, "its pack was not verified"))));
-            return proven;
+            return List.copyOf(proven);
         } catch (CopyVerifier.NotTrustedException e) {
             throw new TransferException.Unreachable("no file is removed while " + e.getMessage());
         } catch (IOException e) {

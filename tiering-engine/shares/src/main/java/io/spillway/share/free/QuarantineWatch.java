@@ -154,7 +154,7 @@ public final class QuarantineWatch {
                 abandoned.add(job);
             }
         }
-        return abandoned;
+        return List.copyOf(abandoned);
     }
 
     private static boolean holdsFiles(FileTree tree, String folder) throws IOException {

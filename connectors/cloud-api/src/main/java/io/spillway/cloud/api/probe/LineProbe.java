@@ -78,7 +78,8 @@ final class LineProbe {
             objects.clear();
             up = uploads.timeOneRequest();
         }
-        long down = Math.min(downloads.timeOneRequest(), downloads.timeOneRequest());
+        long firstDown = downloads.timeOneRequest();
+        long down = Math.min(firstDown, downloads.timeOneRequest());
         return new LineSpeed(Duration.ofNanos(roundTrip), rate(body.length(), up, roundTrip),
                 rate(body.length(), down, roundTrip), uploads.measureParallelRate(roundTrip),
                 downloads.measureParallelRate(roundTrip));

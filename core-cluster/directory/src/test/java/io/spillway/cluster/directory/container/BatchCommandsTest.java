@@ -138,6 +138,7 @@ class BatchCommandsTest {
 
     @ParameterizedTest
     @EnumSource(Versioning.class)
+    @SuppressWarnings("DistinctVarargsChecker") // Each object is planned twice on purpose.
     void batchesWriteTheSameRowsAsSingleStatements(Versioning versioning) {
         try (var single = new BatchedBucket(folder.resolve("single.db"), FormatLevel.V25)) {
             for (BatchedBucket each : List.of(single, bucket)) {

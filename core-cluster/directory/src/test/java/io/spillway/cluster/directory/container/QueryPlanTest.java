@@ -199,7 +199,7 @@ class QueryPlanTest {
             while (rows.next()) {
                 steps.add(rows.getString("detail"));
             }
-            return steps;
+            return List.copyOf(steps);
         } catch (SQLException _) {
             return List.of();
         }

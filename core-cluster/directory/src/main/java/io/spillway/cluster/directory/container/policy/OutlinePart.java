@@ -73,7 +73,7 @@ public final class OutlinePart implements RemoteCalls.Cursor {
             after = end.utf8();
         }
         parts.add(new OutlinePart(after, AFTER_ALL_KEYS));
-        return parts;
+        return List.copyOf(parts);
     }
 
     private static long firstCreationTime(Database file, String order) {
