@@ -39,52 +39,64 @@
     <maven.compiler.release>25</maven.compiler.release>
 
     <!-- Libraries: each version stands here once; docs/internals/adr/0002-libraries.md says why these. -->
-    <archunit.version>1.5.0</archunit.version>
-    <assertj.version>3.27.6</assertj.version>
+    <archunit.version>1.5.1</archunit.version>
+    <assertj.version>3.27.7</assertj.version>
     <axe.version>4.11.3</axe.version>
-    <aws-crt.version>0.50.0</aws-crt.version>
-    <aws-sdk.version>2.56.0</aws-sdk.version>
-    <azure-sdk.version>1.3.8</azure-sdk.version>
+    <aws-crt.version>0.50.1</aws-crt.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
+    <azure-sdk.version>1.3.10</azure-sdk.version>
     <b2-sdk.version>6.2.1</b2-sdk.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <caffeine.version>3.2.4</caffeine.version>
-    <cel.version>0.14.0</cel.version>
-    <error-prone.version>2.50.0</error-prone.version>
-    <fastcsv.version>4.2.0</fastcsv.version>
-    <hash4j.version>0.31.0</hash4j.version>
+    <caffeine.version>3.3.1</caffeine.version>
+    <cel.version>0.15.0</cel.version>
+    <error-prone.version>2.54.0</error-prone.version>
+    <fastcsv.version>4.4.1</fastcsv.version>
+    <hash4j.version>0.32.0</hash4j.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <lz4-java.version>1.14.1</lz4-java.version>
-    <!-- The versions that the AWS SDK uses. -->
+    <lz4-java.version>1.17.1</lz4-java.version>
     <chicory.version>1.7.5</chicory.version>
-    <asm.version>9.9.1</asm.version>
-    <httpclient5.version>5.5</httpclient5.version>
-    <httpcore5.version>5.4.3</httpcore5.version>
+    <asm.version>9.11.1</asm.version>
+    <!-- The lines that the AWS SDK uses. From 5.7 on, the client asks the JVM for a proxy whenever the SDK sets none,
+         so a target whose route is direct would go through the node's proxy. -->
+    <httpclient5.version>5.6.6</httpclient5.version>
+    <httpcore5.version>5.4.4</httpcore5.version>
+    <!-- The HTTP client of the B2 SDK. -->
     <httpclient4.version>4.5.14</httpclient4.version>
     <httpcore4.version>4.4.16</httpcore4.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <jackson.version>2.23.1</jackson.version>
     <jfuse.version>0.7.3</jfuse.version>
     <jakarta-inject.version>2.0.1</jakarta-inject.version>
-    <htmx.version>2.0.10</htmx.version>
+    <htmx.version>2.0.11</htmx.version>
     <uplot.version>1.6.30</uplot.version>
     <jspecify.version>1.0.1</jspecify.version>
     <jte.version>3.2.5</jte.version>
-    <junit.version>5.14.1</junit.version>
-    <micronaut.version>4.10.17</micronaut.version>
-    <netty.version>4.2.17.Final</netty.version>
-    <nimbus.version>10.10</nimbus.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <gson.version>2.14.0</gson.version>
-    <playwright.version>1.64.0</playwright.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <ratis.version>3.3.0</ratis.version>
-    <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
+    <junit.version>5.14.5</junit.version>
+    <logback.version>1.6.10</logback.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <micronaut.version>4.10.21</micronaut.version>
+    <!-- The BOM names 6.20.1, whose own POM imports a BOM that cannot be resolved. -->
+    <micronaut-openapi.version>6.20.0</micronaut-openapi.version>
+    <!-- From 4.2.22 on, the decoder of forms calls a method that Micronaut 4 does not implement, and no login works. -->
+    <netty.version>4.2.21.Final</netty.version>
+    <nimbus.version>10.11.2</nimbus.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <gson.version>2.15.0</gson.version>
+    <playwright.version>1.66.1</playwright.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <ratis.version>3.3.1</ratis.version>
+    <ratis-thirdparty.version>1.1.2</ratis-thirdparty.version>
+    <reactor.version>3.9.1</reactor.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
-    <smbj.version>0.14.0</smbj.version>
-    <sqlite.version>3.54.1.0</sqlite.version>
-    <unboundid.version>7.0.6</unboundid.version>
+    <smbj.version>0.15.0</smbj.version>
+    <sqlite.version>3.55.0.0</sqlite.version>
+    <swagger.version>2.2.56</swagger.version>
+    <unboundid.version>7.0.7</unboundid.version>
     <angus-mail.version>2.0.5</angus-mail.version>
     <jakarta-mail.version>2.1.5</jakarta-mail.version>
-    <greenmail.version>2.1.8</greenmail.version>
-    <zstd.version>1.5.7-28</zstd.version>
+    <greenmail.version>2.1.19</greenmail.version>
+    <zstd.version>1.6.0-3</zstd.version>
 
     <!-- Lint exclusions, each with its reason:
          serial: our exceptions are never serialised (Java serialisation is banned);
@@ -167,7 +179,7 @@
       <dependency><groupId>io.spillway</groupId><artifactId>dashboard</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>appliance</artifactId><version>${project.version}</version></dependency>
 
-      <!-- The BOMs of the clouds, Netty and the protobuf pin come before the Micronaut BOM, which would lower them all. -->
+      <!-- All other BOMs and versions come before the Micronaut BOM, which would lower many of them. -->
       <dependency><groupId>com.azure</groupId><artifactId>azure-sdk-bom</artifactId><version>${azure-sdk.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency>
         <groupId>software.amazon.awssdk</groupId>
@@ -190,6 +202,15 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-bom</artifactId><version>${micrometer.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-bom</artifactId><version>${slf4j.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
+      <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-core</artifactId><version>${logback.version}</version></dependency>
+      <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
+      <dependency><groupId>io.micronaut.openapi</groupId><artifactId>micronaut-openapi</artifactId><version>${micronaut-openapi.version}</version></dependency>
+      <dependency><groupId>io.projectreactor</groupId><artifactId>reactor-core</artifactId><version>${reactor.version}</version></dependency>
+      <dependency><groupId>io.swagger.core.v3</groupId><artifactId>swagger-annotations</artifactId><version>${swagger.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>software.amazon.awssdk.crt</groupId><artifactId>aws-crt</artifactId><version>${aws-crt.version}</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus.version}</version></dependency>
@@ -240,8 +261,8 @@
         <version>${caffeine.version}</version>
       </dependency>
       <dependency><groupId>com.cronutils</groupId><artifactId>cron-utils</artifactId><version>9.2.1</version></dependency>
-      <!-- The version that cel-java uses. -->
-      <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>1.8</version></dependency>
+      <!-- cel-java uses it too. -->
+      <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>1.9</version></dependency>
       <dependency><groupId>dev.cel</groupId><artifactId>common</artifactId><version>${cel.version}</version></dependency>
       <dependency><groupId>dev.cel</groupId><artifactId>compiler</artifactId><version>${cel.version}</version></dependency>
       <dependency><groupId>dev.cel</groupId><artifactId>runtime</artifactId><version>${cel.version}</version></dependency>
@@ -298,17 +319,17 @@
     <pluginManagement>
       <plugins>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.4.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
             <proc>none</proc>
             <parameters>true</parameters>
@@ -322,12 +343,12 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>${surefire.jvm} ${jvm.quiet} ${tests.folders} ${tests.watchdog}</argLine>
             <reportsDirectory>${project.build.directory}/${unit.test.reports}</reportsDirectory>
@@ -352,7 +373,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <reportsDirectory>${project.build.directory}/${system.test.reports}</reportsDirectory>
             <summaryFile>${project.build.directory}/${system.test.reports}/failsafe-summary.xml</summaryFile>
@@ -371,7 +392,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <eclipse>
@@ -384,7 +405,7 @@
             </java>
           </configuration>
         </plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.9.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
       </plugins>
     </pluginManagement>
   </build>
@@ -414,7 +435,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-enforcer-plugin</artifactId>
-            <version>3.6.2</version>
+            <version>3.8.0</version>
             <executions>
               <execution>
                 <id>enforce</id>
@@ -509,9 +530,9 @@
       </build>
     </profile>
     <profile>
-      <!-- With the profile checks: Error Prone on the test classes of -Derror-prone.tests=A|B; .ci/run names the new ones. All would take two minutes of each build. -->
+      <!-- With the profile checks: Error Prone on all test classes but those of -Derror-prone.old-tests=A|B, which .ci/old-tests prints. All would take two minutes of each build. -->
       <id>test-checks</id>
-      <activation><property><name>error-prone.tests</name></property></activation>
+      <activation><property><name>error-prone.old-tests</name></property></activation>
       <build>
         <pluginManagement>
           <plugins>
@@ -523,7 +544,7 @@
                   <id>default-testCompile</id>
                   <configuration>
                     <compilerArgs combine.children="append">
-                      <arg>-Xplugin:ErrorProne ${error-prone.warnings} -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepExcludedPaths:(?!.*/(${error-prone.tests})[.]java).*</arg>
+                      <arg>-Xplugin:ErrorProne ${error-prone.warnings} -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepExcludedPaths:.*/(${error-prone.old-tests})[.]java</arg>
                     </compilerArgs>
                   </configuration>
                 </execution>

@@ -28,7 +28,7 @@ class QualifyTest(unittest.TestCase):
     def setUp(self) -> None:
         self.root = Path(tempfile.mkdtemp())
         self.addCleanup(shutil.rmtree, self.root)
-        for name, script in {"mvnw": MAVEN, ".ci/long": "exec ./mvnw", ".ci/new-files": "", "spillway": "git remote -v | grep git://",
+        for name, script in {"mvnw": MAVEN, ".ci/long": "exec ./mvnw", ".ci/old-tests": "", "spillway": "git remote -v | grep git://",
                              "bench/run.sh": 'echo "${SOAK:-passed}: heap"'}.items():
             (self.root / name).parent.mkdir(exist_ok=True)
             (self.root / name).write_text(f"#!/bin/sh\n{script}\n")

@@ -23,7 +23,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 git archive HEAD | tar -x -C "$work"
 cd "$work"
-./mvnw -B -q org.codehaus.mojo:versions-maven-plugin:2.21.0:set "-DnewVersion=$version" -DgenerateBackupPoms=false
+./mvnw -B -q org.codehaus.mojo:versions-maven-plugin:2.26.1:set "-DnewVersion=$version" -DgenerateBackupPoms=false
 ./mvnw -B -pl appliance -am package -Pchecks,packages -DskipTests
 if grep "there is no AOT cache" appliance/target/packages.log >&2; then
     fail "the packages would start slowly; build the release again on an idle machine"

@@ -85,6 +85,7 @@ record Table(char separator, Columns columns, List<String> header, int skipped) 
         }
     }
 
+    @SuppressWarnings("removal") // The replacement accepts only white space after a closing quote.
     private static CsvReader<CsvRecord> reader(Reader text, char separator) {
         return CsvReader.builder().fieldSeparator(separator).extraFieldStrategy(FieldMismatchStrategy.IGNORE)
                 .missingFieldStrategy(FieldMismatchStrategy.IGNORE).allowExtraCharsAfterClosingQuote(true)
