@@ -55,7 +55,7 @@
     <jazzer.version>0.30.0</jazzer.version>
     <lz4-java.version>1.17.1</lz4-java.version>
     <chicory.version>1.7.5</chicory.version>
-    <asm.version>9.11.1</asm.version>
+    <asm.version>9.10.1</asm.version>
     <!-- The lines that the AWS SDK uses. From 5.7 on, the client asks the JVM for a proxy whenever the SDK sets none,
          so a target whose route is direct would go through the node's proxy. -->
     <httpclient5.version>5.6.6</httpclient5.version>

@@ -3,7 +3,7 @@
 @param OffloadView view
 @param String name
 @if(view.allowed().imports().isEmpty())
-<p class="notice warn">No folder is allowed yet. Name an <code>smb://</code> address, or mount the share and run <code>spillway node folder add DIR</code>
+<p class="notice">No folder is allowed yet. Name an <code>smb://</code> address, or mount the share and run <code>spillway node folder add DIR</code>
 on each node.</p>
 @endif
 <label class="full">Share, as an SMB address or as mounted on the appliance

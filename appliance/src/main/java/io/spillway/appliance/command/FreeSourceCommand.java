@@ -189,8 +189,12 @@ final class FreeSourceCommand extends ConsoleCommand implements Callable<Integer
     }
 
     private boolean isSettled(FreeJobAnswer job) {
-        return job.ended() || (job.state() == WorkState.RUNNING && job.phase() == FreeJobAnswer.Phase.GRACE
-                && job.quarantined().files() > 0 && grace.compareTo(MAX_AWAITED_GRACE) > 0);
+        return job.ended() || (isInGrace(job) && grace.compareTo(MAX_AWAITED_GRACE) > 0);
+    }
+
+    private static boolean isInGrace(FreeJobAnswer job) {
+        return job.state() == WorkState.RUNNING && job.phase() == FreeJobAnswer.Phase.GRACE
+                && job.quarantined().files() > 0;
     }
 
     private static FreeJobAnswer await(TransferWatch watch, FreeJobAnswer job, Predicate<FreeJobAnswer> isDone,
@@ -204,7 +208,7 @@ final class FreeSourceCommand extends ConsoleCommand implements Callable<Integer
             writeList(watch, job, list.get());
         }
         answer.print(AdminClient.write(job), () -> succeeded || list.isEmpty() ? FreeText.report(job) : "");
-        return answer.conclude(JobClaims.DONE, job.assessment());
+        return answer.conclude(isInGrace(job) ? ShareClaims.QUARANTINED : JobClaims.DONE, job.assessment());
     }
 
     /** The file gets its name last, because a list that is cut off inside a path would name another file. */

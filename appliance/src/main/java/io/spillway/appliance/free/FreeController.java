@@ -40,6 +40,7 @@ import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.verdict.Assessment;
 import io.spillway.cluster.api.verdict.JobClaims;
+import io.spillway.cluster.api.verdict.ShareClaims;
 import io.spillway.policy.DurationText;
 import io.spillway.share.free.FreeJob;
 import io.spillway.share.free.FreeJobs;
@@ -162,10 +163,12 @@ class FreeController {
         FreeProgress progress = job.progress();
         boolean quarantined = job.state() == JobState.RUNNING && progress.phase() == FreeProgress.Phase.GRACE
                 && progress.get(Total.QUARANTINED).objects() > 0;
-        return JobClaims.assess(JobClaims.DONE, Instant.now(), job.id(), quarantined ? JobState.DONE : job.state(),
-                job.problem()).require(JobClaims.COMPLETE, progress.tally().problems() == 0,
-                        Plural.count(progress.tally().problems(), "file", "stays", "stay")
-                                + " on the share for a reason that needs an operator");
+        Assessment reached = quarantined
+                ? ShareClaims.QUARANTINED.assess(Instant.now()).require(ShareClaims.MOVED, true, "")
+                : JobClaims.assess(JobClaims.DONE, Instant.now(), job.id(), job.state(), job.problem());
+        return reached.require(JobClaims.COMPLETE, progress.tally().problems() == 0,
+                Plural.count(progress.tally().problems(), "file", "stays", "stay")
+                        + " on the share for a reason that needs an operator");
     }
 
     private String describeDownload(String target, Amount amount) {

@@ -130,6 +130,7 @@ class FreeSourceTest {
                 Map.entry("a/read", "recently_read"),
                 Map.entry("a/open", "in_use"), Map.entry("a/linked", "hard_link"), Map.entry("a/expires", "expiring"));
         assertThat(job.quarantined().files()).isEqualTo(7);
+        assertThat(job.assessment().headline()).contains("their space is not free yet");
         assertThat(share.resolve("a/" + NOTE)).content()
                 .contains("- gone\t(modified 2015-01-01T00:00:00Z, ", "- -odd%0A%25name\t",
                         "spillway bucket put-back " + bucket + " " + share + " a/\n")
@@ -589,6 +590,19 @@ class FreeSourceTest {
     private static String expireSoon(String key) {
         return "  - { name: delete, when: 'object.key == \"%s\" && object.age > days(%d)', then: { expire: {} } }\n"
                 .formatted(key, Duration.between(OLD.toInstant(), Instant.now()).toDays() + 30);
+    }
+
+    @Test
+    @Tag("slow")
+    void aFileThatAnInterruptedPutBackHasWrittenIsNoFreedSpace() throws Exception {
+        write("written", "missing");
+        offload();
+        free(ExitCode.DONE, "--grace", "0s");
+        write("written");
+
+        succeed("bucket", "put-back", bucket, share, "--wait");
+
+        assertThat(call(FreeCalls.freedSpace())).contains(new FreedSpaceAnswer(share.toString(), bucket, 0, 0));
     }
 
     private void applyPolicy(String moreRules) throws IOException {

@@ -29,7 +29,7 @@ class SettingsPagesIT {
     private Page page;
     @AutoClose("stop")
     private final GreenMail mail = new GreenMail(
-            new ServerSetup[]{onFreePort(ServerSetup.SMTP), onFreePort(ServerSetup.SMTPS)});
+            new ServerSetup[]{onFreePort(ServerSetup.SMTP).setStartTlsEnabled(false), onFreePort(ServerSetup.SMTPS)});
 
     static ServerSetup onFreePort(ServerSetup protocol) {
         ServerSetup setup = protocol.dynamicPort();

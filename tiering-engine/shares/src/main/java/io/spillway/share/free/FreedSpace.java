@@ -40,6 +40,18 @@ public final class FreedSpace {
         add(job, bucket, folder, new Amount(-amount.objects(), -amount.bytes()));
     }
 
+    /** Records files whose entries in the ledger were just closed, which happens once. */
+    public synchronized void subtractClosed(ContainerName bucket, String folder, Amount amount)
+            throws ObjectStoreException {
+        Row before = amount.objects() == 0 ? null : rows.find(idOf(bucket, folder)).orElse(null);
+        if (before != null) {
+            rows.put(idOf(bucket, folder), new Row(bucket, folder,
+                    new Amount(Math.max(0, before.freed.objects() - amount.objects()),
+                            Math.max(0, before.freed.bytes() - amount.bytes())),
+                    before.countedJobs));
+        }
+    }
+
     /** Records a share before its first file moves, so that a restored appliance knows where files may be waiting. */
     synchronized void register(ContainerName bucket, String folder) throws ObjectStoreException {
         if (!rows.contains(idOf(bucket, folder))) {

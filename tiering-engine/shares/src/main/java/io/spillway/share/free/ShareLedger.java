@@ -157,6 +157,17 @@ public record ShareLedger(FreeJobs jobs, ContainerName bucket, String prefix, St
         }
     }
 
+    /** Returns whether the job that made a version's entry may still hold its file, instead of having deleted it. */
+    public boolean hasOpenJob(ObjectStat version) {
+        return entryOf(version).filter(entry -> jobs.isOpen(entry.job())).isPresent();
+    }
+
+    /** Returns the address under which the share's totals are kept, which changes when a mount is taken over. */
+    public String recordedAddress() {
+        return alias.filter(direct -> jobs.freed().list().stream()
+                .anyMatch(row -> row.bucket().equals(bucket) && row.folder().equals(direct))).orElse(address);
+    }
+
     boolean hasObjectFor(String name) throws ObjectStoreException {
         return !findVersions(keyOf(name).stream().toList(), _ -> true).isEmpty();
     }

@@ -250,6 +250,7 @@ public final class PutBack implements Transfer {
 
     @Override
     public void complete(Tally copied) throws ObjectStoreException {
+        // Files that have an entry were subtracted when it was closed.
         ledger.jobs().freed().subtract(job, request.bucket(), share.address(), copied.get(Tally.Count.FETCHED));
     }
 
@@ -328,6 +329,10 @@ public final class PutBack implements Transfer {
             removeOutdatedNotes(foldersOf(files));
             share.tree().requireReachable();
             ledger.close(back.stream().map(ReturningFile::version).toList());
+            ledger.jobs().freed().subtractClosed(request.bucket(), ledger.recordedAddress(),
+                    back.stream().filter(ReturningFile::wasDeleted)
+                            .map(file -> new Tally.Amount(1, file.entry().occupiedBytes()))
+                            .reduce(Tally.Amount.NONE, Tally.Amount::plus));
         }
 
         private static List<String> foldersOf(List<ReturningFile> files) {

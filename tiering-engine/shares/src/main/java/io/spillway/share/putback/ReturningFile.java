@@ -111,6 +111,12 @@ final class ReturningFile implements Item {
         return whole;
     }
 
+    /** Returns whether the file counts as freed space. An interrupted attempt may have put it back. */
+    boolean wasDeleted() {
+        Boolean downloaded = job.returned.get(version.version());
+        return job.ledger.isFromHere(version) && (downloaded == null ? !job.ledger.hasOpenJob(version) : downloaded);
+    }
+
     private boolean isFreed() {
         return ShareLedger.entryOf(version).isPresent();
     }
@@ -230,7 +236,7 @@ final class ReturningFile implements Item {
         if (returned && job.returned.size() < MAX_REMEMBERED) {
             job.returned.put(version.version(), fetched);
         }
-        if (fetched && entry.type() == FileStatus.FILE && (isFreed() || !job.ledger.isKept())) {
+        if (fetched && entry.type() == FileStatus.FILE && !job.ledger.isKept()) {
             tally.add(Count.FETCHED, entry.occupiedBytes());
         }
         if (fetched && entry.type() == FileStatus.LINK) {

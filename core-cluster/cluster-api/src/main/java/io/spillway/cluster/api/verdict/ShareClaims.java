@@ -21,6 +21,13 @@ public final class ShareClaims {
             "the share is not ready to be freed", EXCLUDES_MATCH, READS_RECORDED, ATTRIBUTES_VISIBLE,
             ATTRIBUTES_RESTORABLE, ROOM, NOT_RECYCLED);
 
+    public static final Check MOVED = Check.of("moved", "the verified files are in the quarantine",
+            Check.Kind.ESSENTIAL);
+    /** For a job whose grace period nobody waits for. */
+    public static final Claim QUARANTINED = Claim.of("quarantined",
+            "the files are in the quarantine; their space is not free yet", "the job is incomplete", MOVED,
+            JobClaims.COMPLETE);
+
     /** The name under which an operator accepts that the only copies of freed files may be destroyed. */
     public static final String FREED_FILES = "freed-files";
 
