@@ -12,6 +12,7 @@ import io.spillway.system.ledger.WritableBucket;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.retries.api.BackoffStrategy;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
@@ -32,7 +33,9 @@ public final class Bucket implements WritableBucket, AutoCloseable {
         client = S3Client.builder().endpointOverride(s3).credentialsProvider(credentials).region(Region.US_EAST_1)
                 .forcePathStyle(true)
                 .overrideConfiguration(override -> override.apiCallTimeout(Duration.ofSeconds(60))
-                        .retryStrategy(retries -> retries.maxAttempts(attempts)))
+                        .retryStrategy(retries -> retries.maxAttempts(attempts)
+                                // The SDK would use all attempts within 100 ms, sooner than nodes hear of each other.
+                                .backoffStrategy(BackoffStrategy.fixedDelayWithoutJitter(Duration.ofSeconds(1)))))
                 .build();
         this.name = name;
     }
