@@ -130,16 +130,21 @@ class SmbMountIT {
                 .doesNotContain("/mnt/taken");
         sh(advice.group(2) + " --grace 0s" + FREE);
         assertThat(listFiles()).containsExactlyInAnyOrder("warm", NOTE, "home/" + NOTE, "team/" + NOTE);
-        assertThat(ask("bucket ledger list $name").toString()).contains(address, "diary", "photo", "contract")
+        assertThat(sh("spillway bucket ledger list $name --json")).contains(address, "diary", "photo", "contract")
                 .doesNotContain("/mnt/taken");
 
-        sh("spillway bucket put-back $name " + address + " home contract --yes --wait");
-        sh("spillway bucket put-back $name /mnt/$name team --yes --wait");
+        sh("spillway bucket put-back $name " + address + " contract --yes --wait");
+        // The server's own folder showed no security descriptors, so this file returns as a private one.
+        sh("spillway bucket put-back $name " + address + " home --accept acl,owner-not-set --yes --wait");
+        // For the same reason, the mount shows another mode than the copy has.
+        assertThat(guest.run("spillway bucket put-back taken /mnt/taken team --yes --wait").out())
+                .contains("team/photo (mode");
 
         assertThat(listFiles()).containsExactlyInAnyOrder("warm", "contract", "home/diary", "team/photo");
         assertThat(sh("cat contract home/diary team/photo")).isEqualTo("signed\nthe home/diary\nthe team/photo\n");
         assertThat(sh("client bob 'get home/diary -'")).contains("NT_STATUS_ACCESS_DENIED");
-        assertThat(ask("bucket ledger list $name").toString()).doesNotContain("diary", "photo", "contract");
+        assertThat(sh("spillway bucket ledger list $name --json")).contains("diary", "photo")
+                .doesNotContain("contract");
     }
 
     @Test
