@@ -1,6 +1,8 @@
 package io.spillway.cli.cluster;
 
+import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
@@ -27,6 +29,9 @@ import picocli.CommandLine.Parameters;
 /** The subcommands that the node and volume commands share. */
 @Command
 abstract class ServiceVerbs extends ConsoleCommand {
+    /** While the leader changes or a node leaves, the answering node may lack the mark for a moment. */
+    private static final Duration MARK_DELAY = Duration.ofSeconds(5);
+
     static final String ID_HELP = "Its ID, or the beginning of it.";
 
     /** Returns the command's name, for use in suggested commands. */
@@ -97,7 +102,13 @@ abstract class ServiceVerbs extends ConsoleCommand {
                 return ExitCode.DONE;
             }
             Waiting.Poll<Drain> poll = () -> client.call(ClusterCalls.drain(fullId));
-            Drain last = Waiting.until(now -> !now.draining() || now.assessment().holds(), waiting.deadlineNanos(),
+            var lastMarked = new AtomicLong(System.nanoTime());
+            Drain last = Waiting.until(now -> {
+                if (now.draining()) {
+                    lastMarked.set(System.nanoTime());
+                }
+                return now.assessment().holds() || System.nanoTime() - lastMarked.get() > MARK_DELAY.toNanos();
+            }, waiting.deadlineNanos(),
                     poll.fetch(), poll, _ -> "draining", err());
             answer.print(AdminClient.write(last), () -> "");
             return answer.conclude(ClusterClaims.DRAINED, last.assessment());
