@@ -250,7 +250,7 @@ public final class PutBack implements Transfer {
 
     @Override
     public void complete(Tally copied) throws ObjectStoreException {
-        // Files that have an entry were subtracted when it was closed.
+        // This counts only files below format level 27. With a ledger, each batch subtracts its own.
         ledger.jobs().freed().subtract(job, request.bucket(), share.address(), copied.get(Tally.Count.FETCHED));
     }
 
