@@ -2,7 +2,6 @@ package io.spillway.system.transfer;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.FreePorts;
 import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.server.NotInstalled;
@@ -57,9 +57,7 @@ public final class Samba implements AutoCloseable {
         install();
         // The users must be able to reach the share, and the server's sockets need short paths.
         home = Files.createTempDirectory(Path.of("/tmp"), "samba");
-        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        port = FreePorts.reserve();
         Files.writeString(home.resolve("smb.conf"), """
                 [global]
                 server role = standalone
@@ -149,6 +147,13 @@ public final class Samba implements AutoCloseable {
         return started;
     }
 
+    private void requireRunning() throws IOException, InterruptedException {
+        if (!server.isAlive()) {
+            throw new AssertionError(
+                    "Samba has exited with " + server.exitValue() + ": " + Operator.sh(home, "tail -n 30 output log"));
+        }
+    }
+
     /** Returns the share's folder on the server. */
     public Path files() {
         return home.resolve("files");
@@ -172,6 +177,7 @@ public final class Samba implements AutoCloseable {
 
     /** Runs commands of smbclient, and returns what it prints, including its errors. */
     String client(String user, String commands) throws IOException, InterruptedException {
+        requireRunning();
         Process client = startClient("smbclient", user, "-c", commands);
         String output = new String(client.getInputStream().readAllBytes(), UTF_8);
         client.waitFor();
