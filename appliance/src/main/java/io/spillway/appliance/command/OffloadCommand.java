@@ -66,7 +66,7 @@ final class OffloadCommand extends ConsoleCommand implements Callable<Integer> {
             transfer.nameSourceFolder(request, source, "mount the share");
         }
         if (policy.isPresent()) {
-            transfer.applyPolicy(policy.get(), err());
+            transfer.applyPolicy(policy.get(), String.valueOf(request.get("bucket")), err());
         }
         return transfer.run(CopyClaims.OFFLOADED, TransferCalls::planOffload, request, err());
     }

@@ -36,6 +36,7 @@ import io.spillway.cli.common.Waiting;
 import io.spillway.cli.job.TransferText;
 import io.spillway.cli.job.TransferWatch;
 import io.spillway.cli.tiering.PolicyCommand;
+import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.verdict.Claim;
 import io.spillway.keys.MasterKey;
 import io.spillway.share.smb.SmbAddress;
@@ -157,10 +158,15 @@ sealed class TransferOptions {
         }
     }
 
-    void applyPolicy(Path file, PrintWriter err) throws Exception {
+    void applyPolicy(Path file, String bucket, PrintWriter err) throws Exception {
         if (planOnly) {
             throw new RefusedException(
                     "--plan changes nothing, so it cannot apply a policy; leave out one of the two options");
+        }
+        try {
+            var _ = new ContainerName(bucket);
+        } catch (IllegalArgumentException e) {
+            throw new RefusedException(String.valueOf(e.getMessage()));
         }
         PolicyCommand.applyFirst(file, confirmation, appliance, answer, err);
     }

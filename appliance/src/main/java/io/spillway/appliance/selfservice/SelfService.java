@@ -28,6 +28,7 @@ import io.spillway.cluster.api.object.ObjectReader.VersionListing;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.verdict.CopyClaims;
 import io.spillway.dashboard.offload.FolderPage;
 import io.spillway.share.free.FreeJobs;
 import io.spillway.share.free.ReplacedFolders;
@@ -308,13 +309,13 @@ public final class SelfService {
 
     /** The job's own messages are for operators, and may name other places. */
     private static Optional<String> describeFailure(TransferJob job) {
-        if (!CopyAssessment.of(job, Instant.now()).holds()) {
+        if (!CopyAssessment.of(job, Instant.now()).accepting(List.of(CopyClaims.NAME_TAKEN.id())).holds()) {
             return Optional.of(
                     "Not every file could be put back as it was. Please ask your helpdesk about job " + job.id() + ".");
         }
         return Optional
                 .of("Another file of the same name is in the folder, and was left as it is. Rename it, and try again.")
-                .filter(_ -> job.found().containsKey(Finding.Kind.KEPT));
+                .filter(_ -> job.found().containsKey(Finding.Kind.NAME_TAKEN));
     }
 
     private String newPage(Place place, Optional<String> problem, Optional<String> progress,

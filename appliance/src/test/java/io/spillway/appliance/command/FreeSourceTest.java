@@ -357,8 +357,10 @@ class FreeSourceTest {
                     .destinationKey("a/copy"));
         }
 
-        assertThat(succeed("bucket", "put-back", bucket, share, "--wait"))
-                .containsIgnoringWhitespaces("b/reused", "the freed file stays in the bucket");
+        CommandRun nameTaken = run("bucket", "put-back", bucket, share, "--wait");
+        assertThat(nameTaken.code()).isEqualTo(ExitCode.PARTLY);
+        assertThat(nameTaken.out()).containsIgnoringWhitespaces("b/reused", "rename this one", "--accept name-taken");
+        succeed("bucket", "put-back", bucket, share, "--wait", "--accept", "name-taken");
 
         assertThat(listFiles(share)).containsExactlyInAnyOrder("a/deleted", "a/replaced", "a/copied", "a/" + NOTE,
                 "b/reused", "b/" + NOTE);
@@ -478,6 +480,10 @@ class FreeSourceTest {
         succeed("policy", "delete", bucket, "--yes");
         write("file");
         List<Path> before = findInTarget(".pack");
+        CommandRun misspelt = run("bucket", "offload", share, "Not_A_Bucket", "--policy",
+                folder.resolve("policy.yaml"), "--yes");
+        assertThat(misspelt.err()).contains("is not legal");
+        assertThat(run("policy", "show", bucket).code()).as("the policy of a refused offload").isNotZero();
         succeed("bucket", "offload", share, bucket, "--policy", folder.resolve("policy.yaml"), "--yes", "--wait");
         Path pack = findInTarget(".pack").stream().filter(file -> !before.contains(file)).findFirst().orElseThrow();
         Object[] free = {"bucket", "free-source", share, bucket, "--grace", "0s", "--idle", "0s", "--accept",
@@ -505,7 +511,8 @@ class FreeSourceTest {
 
         write("a/file");
         flipByteKeepingTime(share.resolve("a/file"));
-        assertThat(succeed("bucket", "put-back", bucket, share, "--wait")).contains("contents");
+        assertThat(succeed("bucket", "put-back", bucket, share, "--wait", "--accept", "name-taken"))
+                .contains("contents");
         assertThat(succeed("bucket", "ledger", "list", bucket)).contains("a/file");
 
         Path original = share;

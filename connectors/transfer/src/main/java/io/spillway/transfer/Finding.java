@@ -77,7 +77,8 @@ public record Finding(Kind kind, String name, String detail) {
         OTHER_SHARE(true,
                 "freed from another share, or from another folder of this name: left out; --elsewhere puts them here"),
         FREED_EARLIER(false,
-                "earlier files of the same name, which were freed too: left in the bucket as older versions");
+                "earlier files of the same name, which were freed too: left in the bucket as older versions"),
+        NAME_TAKEN(false, "freed, but another file has their name: left in the bucket");
 
         private final boolean problem;
         private final String outcome;

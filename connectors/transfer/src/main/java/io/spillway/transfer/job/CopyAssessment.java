@@ -1,8 +1,7 @@
 package io.spillway.transfer.job;
 
 import java.time.Instant;
-import java.util.Map;
-import java.util.Objects;
+import java.util.Locale;
 
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.text.Plural;
@@ -20,12 +19,6 @@ import io.spillway.transfer.job.TransferJob.Phase;
 
 /** Assesses an import, offload or export from what its copy and its comparison have counted. */
 public final class CopyAssessment {
-    private static final Map<Check, Kind> LOSSES = Map.of(CopyClaims.ACL, Kind.ACL, CopyClaims.ACL_UNKNOWN,
-            Kind.ACL_UNKNOWN, CopyClaims.EXTENDED_ATTRIBUTES, Kind.EXTENDED_ATTRIBUTES, CopyClaims.HARD_LINK,
-            Kind.HARD_LINK, CopyClaims.OWNER_NOT_SET, Kind.OWNER_NOT_SET, CopyClaims.SOURCE_ENCRYPTION,
-            Kind.SOURCE_ENCRYPTION, CopyClaims.WITHHELD, Kind.WITHHELD, CopyClaims.UNVERIFIED, Kind.UNVERIFIED,
-            CopyClaims.MAYBE_DELETED, Kind.MAYBE_DELETED, CopyClaims.DOUBTFUL, Kind.DOUBTFUL);
-
     private CopyAssessment() {}
 
     public static Assessment of(TransferJob job, Instant now) {
@@ -69,7 +62,8 @@ public final class CopyAssessment {
         if (check.equals(CopyClaims.STORED_DATA)) {
             return storedData(job, ended);
         }
-        Kind loss = Objects.requireNonNull(LOSSES.get(check), check.id());
+        // A loss has the name of the findings that list its files.
+        Kind loss = Kind.valueOf(check.id().toUpperCase(Locale.ROOT).replace('-', '_'));
         long found = job.found().getOrDefault(loss, 0L);
         return found == 0 ? passed : new Result.Failed("%s (%,d)".formatted(loss.outcome(), found));
     }

@@ -290,9 +290,9 @@ final class ReturningFile implements Item {
             boolean isLoss = !difference.get().equals("contents")
                     && job.returned.getOrDefault(version.version(), isFreed())
                     && file.type() == FileStatus.FILE && file.length() == version.size() && hasContents(file);
-            tally.report(isLoss ? Kind.DIFFERENT : Kind.KEPT, name, difference.get() + (isFreed()
-                    ? "; the freed file stays in the bucket: rename this one, and put it back again"
-                    : ""));
+            Kind left = isFreed() && !isOwn ? Kind.NAME_TAKEN : Kind.KEPT;
+            tally.report(isLoss ? Kind.DIFFERENT : left, name, difference.get()
+                    + (isFreed() ? "; to get the freed file, rename this one and repeat the put-back" : ""));
             return false;
         }
         Map<Kind, String> omissions = entry.findOmissions(file);

@@ -17,6 +17,7 @@ public final class CopyClaims {
     public static final Check MAYBE_DELETED = loss("maybe-deleted", "every file existed at the exported moment");
 
     public static final Check DOUBTFUL = loss("doubtful", "every file that may have been freed is back");
+    public static final Check NAME_TAKEN = loss("name-taken", "no other file has the name of a freed one");
 
     public static final Claim IMPORTED = Claim.of("imported", "the copy matches the source", "the copy is incomplete",
             JobClaims.ENDED, SOURCE_NOT_EMPTY, COMPARED, STORED_DATA, ACL, EXTENDED_ATTRIBUTES, SOURCE_ENCRYPTION,
@@ -30,7 +31,8 @@ public final class CopyClaims {
             OWNER_NOT_SET, MAYBE_DELETED);
 
     public static final Claim PUT_BACK = Claim.of("put-back", "every freed file is accounted for",
-            "the put-back is incomplete", JobClaims.ENDED, SOURCE_NOT_EMPTY, COMPARED, DOUBTFUL, ACL, ACL_UNKNOWN,
+            "the put-back is incomplete", JobClaims.ENDED, SOURCE_NOT_EMPTY, COMPARED, DOUBTFUL, NAME_TAKEN, ACL,
+            ACL_UNKNOWN,
             EXTENDED_ATTRIBUTES, HARD_LINK, OWNER_NOT_SET);
 
     public static final Check BACKUP_USABLE = Check.of("backup-usable",
