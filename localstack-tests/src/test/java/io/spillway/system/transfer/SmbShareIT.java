@@ -344,6 +344,51 @@ class SmbShareIT {
         assertThat(folder.resolve("hr")).isEmptyDirectory();
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"UNIX", "WINDOWS"})
+    void aProgramThatMayBeSetuidStopsThePlan(Kind kind) throws Exception {
+        useShare(kind, "setuid");
+        oldFile(folder, "plain", 100);
+        oldFile(folder, "tool", 100);
+        sh(folder, "chown -R 61001:61001 .; chmod 4750 tool");
+        Samba.setAcl(folder, "O:S-1-22-1-61001G:S-1-22-2-61001D:PAI(A;OICI;0x1f01ff;;;WD)");
+        assertThat(samba.client("alice", "put group " + name + "/saved")).contains("putting");
+        sh(folder, "touch -d 2015-01-01 saved");
+        offload();
+
+        CommandProcess refused = operator
+                .run(command("free-source", "--idle", "0s", "--yes", "--accept", "access-times"));
+
+        assertThat(refused.code()).isOne();
+        assertThat(refused.out() + refused.err()).containsIgnoringWhitespaces("such as tool, may be setuid")
+                .containsIgnoringWhitespaces("--accept hidden-attributes");
+        free("0s", "--exclude", "tool");
+        assertThat(folder.toFile().list()).containsExactlyInAnyOrder("tool", NOTE, ".spillway-quarantine");
+    }
+
+    @Test
+    void aFileThatHasJustArrivedWithItsOldTimesStays() throws Exception {
+        useShare(Kind.UNIX, "arrived");
+        for (String file : List.of("top", "settled/old", "inbox/unpacked")) {
+            oldFile(folder, file, 100);
+        }
+        sh(folder, "touch -d 2015-01-01 . settled");
+        offload();
+        Object[] free = command("free-source", "--wait", "--yes", "--accept", "access-times");
+
+        // Neither a plan nor a job that returns its files makes the files of a folder look new.
+        for (int round = 0; round < 2; round++) {
+            JsonNode job = operator.ask(free);
+            assertThat(outcomes(job)).filteredOn(outcome -> outcome.startsWith("recently_"))
+                    .containsExactly("recently_arrived inbox/unpacked");
+            assertThat(sh(folder, "ls top settled/old inbox/unpacked 2>/dev/null || true"))
+                    .isEqualTo("inbox/unpacked\n");
+            operator.ask("job", "cancel", job.get("id").asText());
+            Poll.awaitThat("the end of the job", Operator.SOON,
+                    () -> !Files.exists(folder.resolve(".spillway-quarantine/" + job.get("id").asText())));
+        }
+    }
+
     @Test
     void aRecycleBinStopsThePlan() throws Exception {
         useShare(Kind.RECYCLING, "recycled");

@@ -37,6 +37,7 @@ public record SecurityDescriptor(int control, String owner, String group, Option
     private static final int FULL_CONTROL = 0x1f01ff;
     private static final int READ = 0x120089;
     private static final int READ_DATA = 0x1;
+    private static final int EXECUTE = 0x20;
     /** These bits let a user list a folder: the right itself, GENERIC_ALL and GENERIC_READ. */
     private static final int LISTING = READ_DATA | 0x10000000 | 0x80000000;
     private static final String EVERYONE = "010100000000000100000000";
@@ -123,6 +124,17 @@ public record SecurityDescriptor(int control, String owner, String group, Option
     public boolean admitsOnlyItsOwner() {
         return entries.isPresent() && entries.get().stream().allMatch(entry -> entry.type == DENY || entry.mask == 0
                 || entry.trustee.equals(owner) || PRIVILEGED.contains(entry.trustee));
+    }
+
+    /**
+     * Returns whether this looks like the ACL that Samba derives from a Unix mode, and lets other users run the file.
+     * Such an ACL is not marked as inherited, and always has an entry for everybody.
+     */
+    public boolean isOfSharedUnixProgram() {
+        List<Entry> all = entries.orElse(List.of());
+        return (control & DACL_AUTO_INHERITED) == 0 && all.stream().anyMatch(entry -> entry.trustee.equals(EVERYONE))
+                && all.stream().anyMatch(
+                        entry -> entry.type == ALLOW && (entry.mask & EXECUTE) != 0 && !entry.trustee.equals(owner));
     }
 
     /** Returns whether all who may list a folder surely may read this file. It knows nothing of the members of groups. */

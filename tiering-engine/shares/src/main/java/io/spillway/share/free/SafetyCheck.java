@@ -52,7 +52,9 @@ record SafetyCheck(FreeJob job, Share share, ShareFolder tree, BatchReads reads,
                 }
                 members.forEach(file -> checkAttributes(file, folder));
                 if (keepsArrivals) {
-                    CheckedFile.stillSafe(members).forEach(file -> checkArrival(file, folder));
+                    // A client can set every time that SMB shows of a file, but the file's arrival changes its folder.
+                    Instant lastEntry = share.isOnSmb() ? folder.status().modified() : Instant.MIN;
+                    CheckedFile.stillSafe(members).forEach(file -> checkArrival(file, folder, lastEntry));
                 }
             } catch (IOException e) {
                 members.forEach(file -> file.keepOnShare(e));
@@ -165,7 +167,7 @@ record SafetyCheck(FreeJob job, Share share, ShareFolder tree, BatchReads reads,
     }
 
     /** An archive or a copy brings its own times of modification and access, but no program can set the change time. */
-    private void checkArrival(CheckedFile file, ShareFolder folder) {
+    private void checkArrival(CheckedFile file, ShareFolder folder, Instant lastEntry) {
         Instant copied = file.object().version().writtenAt();
         Instant arrived = file.status().changed();
         try {
@@ -174,9 +176,13 @@ record SafetyCheck(FreeJob job, Share share, ShareFolder tree, BatchReads reads,
                 Instant born = folder.readBirthTime(file.fileName());
                 arrived = born.isAfter(file.status().modified()) ? born : copied;
             }
-            if (arrived.isAfter(job.begun().minus(job.request().idle()))) {
+            Instant settled = job.begun().minus(job.request().idle());
+            if (arrived.isAfter(settled)) {
                 file.keepOnShare(Outcome.RECENTLY_ARRIVED,
                         "arrived, moved or changed at " + arrived.truncatedTo(ChronoUnit.SECONDS));
+            } else if (lastEntry.isAfter(settled) && copied.isAfter(settled)) {
+                file.keepOnShare(Outcome.RECENTLY_ARRIVED,
+                        "may have arrived when its folder changed, at " + lastEntry.truncatedTo(ChronoUnit.SECONDS));
             }
         } catch (IOException e) {
             file.keepOnShare(e);

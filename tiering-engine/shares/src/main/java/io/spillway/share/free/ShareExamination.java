@@ -3,12 +3,14 @@ package io.spillway.share.free;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.verdict.ShareClaims;
 import io.spillway.share.server.Share;
 import io.spillway.share.server.ShareFolder;
@@ -16,11 +18,13 @@ import io.spillway.share.survey.SurveyedTree;
 import io.spillway.transfer.Excludes;
 import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.TransferException.Refused;
+import io.spillway.transfer.folder.FileAcls;
 import io.spillway.transfer.folder.FileAttributes;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.MountTable;
 import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.folder.ReadEvidence;
+import io.spillway.transfer.folder.SecurityDescriptor;
 
 /** Gathers, during the walk of a plan, what speaks against freeing a share as a whole. */
 final class ShareExamination {
@@ -33,6 +37,8 @@ final class ShareExamination {
     private final ReadEvidence reads;
     private final ShareProbe probe = new ShareProbe();
     private final Room room = new Room();
+    private long programs;
+    private String firstProgram = "";
 
     /** Fails at once for a share that no accepted loss makes safe. */
     ShareExamination(FreeRequest request, Share share, Instant now) throws Refused {
@@ -49,11 +55,18 @@ final class ShareExamination {
         }
     }
 
-    void add(List<CheckedFile> files) {
+    void add(List<CheckedFile> files) throws IOException {
         files.forEach(file -> reads.add(file.status()));
-        CheckedFile.stillSafe(files).forEach(room::add);
-        CheckedFile.stillSafe(files).forEach(file -> probe.sample(file.name(), file.status(),
-                FileAttributes.storedIn(file.object()).orElse(FileAttributes.PLAIN).xattrs()));
+        for (CheckedFile file : CheckedFile.stillSafe(files)) {
+            Map<String, String> attributes = FileAttributes.storedIn(file.object()).orElse(FileAttributes.PLAIN)
+                    .xattrs();
+            room.add(file);
+            probe.sample(file.name(), file.status(), attributes);
+            String acl = attributes.get(FileAcls.SMB);
+            if (acl != null && SecurityDescriptor.parse(acl).isOfSharedUnixProgram() && programs++ == 0) {
+                firstProgram = file.name();
+            }
+        }
     }
 
     /**
@@ -84,6 +97,11 @@ final class ShareExamination {
     }
 
     private Optional<String> findHiddenAttributes() {
+        if (programs > 0) {
+            return Optional.of(Plural.count(programs, "executable file") + ", such as " + Shell.quote(firstProgram)
+                    + ", may be setuid or setgid on the server. SMB hides these bits, so they would be lost. Look for"
+                    + " such files there with: find . -type f -perm /6000, and exclude them");
+        }
         if (share.localPrivileges().filter(service -> !service.seesAllAttributes()).isPresent()) {
             return Optional.of("the service lacks CAP_SYS_ADMIN, so it cannot see extended attributes named trusted.*."
                     + " They are lost with any file that has them");

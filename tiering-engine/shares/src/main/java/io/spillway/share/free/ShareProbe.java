@@ -20,7 +20,6 @@ import io.spillway.share.server.Descriptor;
 import io.spillway.share.server.ShareFolder;
 import io.spillway.share.server.SmbFolder;
 import io.spillway.share.smb.SmbAttributes.Loss;
-import io.spillway.share.smb.SmbTree;
 import io.spillway.transfer.folder.FileAcls;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.Posix;
@@ -77,10 +76,10 @@ final class ShareProbe {
     List<String> findLosses(ShareFolder folder) throws IOException {
         return switch (folder) {
             case Descriptor local -> findLosses(local.handle());
-            case SmbFolder(SmbTree share, String path) -> {
+            case SmbFolder remote -> {
                 Map<Loss, String> lost = new EnumMap<>(Loss.class);
                 for (Sample sample : smbSamples.values()) {
-                    share.writer().probe(path, sample.attributes).forEach(loss -> lost.putIfAbsent(loss, sample.name));
+                    remote.probe(sample.attributes).forEach(loss -> lost.putIfAbsent(loss, sample.name));
                 }
                 yield lost.entrySet().stream()
                         .map(loss -> loss.getKey().subject() + " (for example of " + Shell.quote(loss.getValue()) + ")")

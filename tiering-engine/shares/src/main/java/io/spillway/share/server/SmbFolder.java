@@ -8,9 +8,12 @@ import java.nio.file.FileSystemException;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
+import io.spillway.share.smb.SmbAttributes.Loss;
 import io.spillway.share.smb.SmbTree;
+import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.FileTree;
 import io.spillway.transfer.folder.SourceFile;
@@ -20,9 +23,44 @@ import org.jspecify.annotations.Nullable;
  * A folder on an SMB server. It holds no handle, because the protocol opens and renames by whole paths. Instead, each
  * request checks that its path leads through no link.
  *
- * @param path relative to the root of the share; empty, or ending in a slash
+ * <p>A folder's modification time is the only sign that a file has just arrived in it, so the changes that are made
+ * through this class leave that time as it was.
  */
-public record SmbFolder(SmbTree share, String path) implements ShareFolder {
+public final class SmbFolder implements ShareFolder {
+    private final SmbTree share;
+    private final String path;
+    /** The modification time before the changes that are still to be hidden. */
+    private @Nullable Instant timeBeforeChanges;
+
+    /** @param path relative to the root of the share; empty, or ending in a slash */
+    SmbFolder(SmbTree share, String path) {
+        this.share = share;
+        this.path = path;
+    }
+
+    private synchronized void rememberTime() throws IOException {
+        if (timeBeforeChanges == null && !path.startsWith(ShareNames.QUARANTINE + "/")) {
+            timeBeforeChanges = status().modified();
+        }
+    }
+
+    private synchronized void restoreTime() throws IOException {
+        Optional<Instant> modified = Optional.ofNullable(timeBeforeChanges);
+        timeBeforeChanges = null;
+        try {
+            if (modified.isPresent()) {
+                share.writer().setTimes(path, Optional.empty(), modified);
+            }
+        } catch (FileSystemException _) {
+            // The other files of the folder then count as new, and stay.
+        }
+    }
+
+    /** Gives a file of its own in this folder the attributes, and returns what the server has not kept. */
+    public Set<Loss> probe(Map<String, String> attributes) throws IOException {
+        return share.writer().probe(path, attributes);
+    }
+
     @Override
     public FileTree tree() {
         return share.below(path);
@@ -81,35 +119,47 @@ public record SmbFolder(SmbTree share, String path) implements ShareFolder {
 
     @Override
     public SmbFolder createPrivateFolder(String name) throws IOException {
-        if (!share.writer().createPrivateFolder(path + name)) {
-            throw new IOException(name + " must belong to the account of the service, and have an ACL that admits"
-                    + " no other user");
+        rememberTime();
+        try {
+            if (!share.writer().createPrivateFolder(path + name)) {
+                throw new IOException(name + " must belong to the account of the service, and have an ACL that admits"
+                        + " no other user");
+            }
+        } finally {
+            // The root stays open for a whole phase.
+            restoreTime();
         }
         return openFolder(name);
     }
 
     @Override
     public void createFile(String name, String owner) throws IOException {
+        rememberTime();
         share.writer().createPrivateFile(path + name, owner);
     }
 
     @Override
     public void moveChecked(String name, FileStatus checked, ShareFolder destination) throws IOException {
+        rememberTime();
         share.writer().moveIfUnused(path + name, checked, ((SmbFolder) destination).path + name);
     }
 
     @Override
     public void moveWithoutReplacing(String name, ShareFolder destination) throws IOException {
+        rememberTime();
+        ((SmbFolder) destination).rememberTime();
         share.writer().move(path + name, ((SmbFolder) destination).path + name);
     }
 
     @Override
     public void deleteChecked(String name, FileStatus checked) throws IOException {
+        rememberTime();
         share.writer().deleteIfUnused(path + name, checked);
     }
 
     @Override
     public void deleteIfEmpty(String name) throws IOException {
+        rememberTime();
         try {
             share.writer().delete(path + name);
         } catch (DirectoryNotEmptyException | FileTree.InUseException _) {
@@ -136,7 +186,9 @@ public record SmbFolder(SmbTree share, String path) implements ShareFolder {
     }
 
     @Override
-    public void close() {}
+    public void close() throws IOException {
+        restoreTime();
+    }
 
     /** Each change applies only to the file whose status was read last. */
     private static final class RemoteFile implements OpenFile {

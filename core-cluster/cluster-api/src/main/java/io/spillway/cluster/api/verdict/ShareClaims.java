@@ -7,7 +7,7 @@ public final class ShareClaims {
     public static final Check READS_RECORDED = Check.of("access-times",
             "the share records reads, or the selection does not depend on them", Check.Kind.ACCEPTABLE);
     public static final Check ATTRIBUTES_VISIBLE = Check.of("hidden-attributes",
-            "the service sees all extended attributes of a local file system or an NFS mount", Check.Kind.ACCEPTABLE);
+            "the service sees all attributes of the files", Check.Kind.ACCEPTABLE);
     public static final Check ATTRIBUTES_RESTORABLE = Check.of("unrestorable-attributes",
             "a probe file takes the owners, modes, times, ACLs and extended attributes of the files",
             Check.Kind.ACCEPTABLE);
