@@ -29,7 +29,7 @@ final class SsoKeys {
     private static final Key<String> SCOPES = singleValueKey("oidc.scopes", TEXT, "openid profile email",
             "The scopes that a dashboard login requests. Some providers also need groups.");
     private static final Key<String> GROUPS_CLAIM = singleValueKey("oidc.groups-claim", TEXT, "groups",
-            "The token claim that lists a user's groups.");
+            "The token claim that lists a user's groups or roles; a nested one as a path, such as realm_access.roles.");
     private static final Key<Optional<URI>> LDAP_URL = singleValueKey("ldap.url", URL, "",
             "The LDAP server, as ldaps://HOST or ldap://HOST, with an optional port.");
     private static final Key<Boolean> START_TLS = singleValueKey("ldap.start-tls", ValueType.YES_OR_NO, "yes",

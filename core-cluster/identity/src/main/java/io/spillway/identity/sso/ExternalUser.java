@@ -16,7 +16,7 @@ import io.spillway.cluster.api.name.AccountName;
  * @param prefix of the provider's condition keys
  * @param claims by lower-case name
  */
-public record ExternalUser(String name, String provider, String prefix, Map<String, String> claims,
+public record ExternalUser(String name, String provider, String prefix, Map<String, List<String>> claims,
         List<String> groups) {
     public ExternalUser {
         name = name.replaceAll("\\p{C}", "?");
@@ -28,14 +28,15 @@ public record ExternalUser(String name, String provider, String prefix, Map<Stri
         return "arn:aws:iam::" + account + ":" + provider;
     }
 
+    /** Returns the first value of a claim. */
     public Optional<String> claim(String claim) {
-        return Optional.ofNullable(claims.get(claim));
+        return claims.getOrDefault(claim, List.of()).stream().findFirst();
     }
 
     /** The condition keys that stay with a session. Groups do not, since hundreds of them fit no token. */
     public Map<String, List<String>> sessionKeys() {
         return claims.entrySet().stream()
-                .collect(Collectors.toMap(claim -> key(claim.getKey()), claim -> List.of(claim.getValue())));
+                .collect(Collectors.toMap(claim -> key(claim.getKey()), Map.Entry::getValue));
     }
 
     /** The condition keys for a trust policy. */

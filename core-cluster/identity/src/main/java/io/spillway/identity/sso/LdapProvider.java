@@ -101,7 +101,7 @@ public final class LdapProvider {
             bindUser(connection, dn, password);
             bindService(connection);
             return new ExternalUser("ldap:" + user, "ldap-provider/default", "ldap",
-                    Map.of("username", user, "user", dn), groups(connection, dn, user));
+                    Map.of("username", List.of(user), "user", List.of(dn)), groups(connection, dn, user));
         } catch (LDAPException | IOException e) {
             throw providerFailures.of(e);
         } finally {

@@ -76,7 +76,7 @@ public final class OidcProvider {
     /** Verifies a token that a client presents to STS. */
     public ExternalUser verify(String token) throws IamException {
         List<String> audiences = Stream.concat(Stream.of(settings.clientId()), settings.audiences().stream()).toList();
-        return user(verify(token, audiences, new JWTClaimsSet.Builder()), audiences);
+        return TokenClaims.toUser(verify(token, audiences, new JWTClaimsSet.Builder()), settings, audiences);
     }
 
     /**
@@ -102,9 +102,10 @@ public final class OidcProvider {
         try {
             Map<String, Object> tokens = redeem(code, hash("verifier" + attempt));
             List<String> audiences = List.of(settings.clientId());
-            JWTClaimsSet claims = withUserInfo(verify(field(tokens, "id_token"), audiences,
-                    new JWTClaimsSet.Builder().claim("nonce", hash("nonce" + attempt))), tokens);
-            if (claims.getClaim(settings.groupsClaim()) == null
+            JWTClaimsSet claims = verify(field(tokens, "id_token"), audiences,
+                    new JWTClaimsSet.Builder().claim("nonce", hash("nonce" + attempt)));
+            claims = withAccessToken(withUserInfo(claims, tokens), tokens);
+            if (findGroups(claims.getClaims()).isEmpty()
                     && claims.getClaim("_claim_names") instanceof Map<?, ?> links
                     && links.containsKey(settings.groupsClaim())) {
                 throw new IamException(Code.ACCESS_DENIED,
@@ -112,7 +113,7 @@ public final class OidcProvider {
                                 + " Ask its administrator to send only the groups that are assigned to this"
                                 + " application.");
             }
-            return user(claims, audiences);
+            return TokenClaims.toUser(claims, settings, audiences);
         } catch (IOException | ParseException e) {
             throw failures.of(e);
         }
@@ -140,7 +141,7 @@ public final class OidcProvider {
      */
     private JWTClaimsSet withUserInfo(JWTClaimsSet token, Map<String, Object> tokens) throws IamException {
         Optional<URI> endpoint = discover().userInfo;
-        boolean lacksGroups = token.getClaim(settings.groupsClaim()) == null;
+        boolean lacksGroups = findGroups(token.getClaims()).isEmpty();
         boolean lacksEmail = token.getClaim("email_verified") == null;
         var claims = new JWTClaimsSet.Builder(token);
         try {
@@ -152,9 +153,9 @@ public final class OidcProvider {
                     throw new IOException("its UserInfo describes another user");
                 }
                 if (lacksGroups) {
-                    claims.claim(settings.groupsClaim(), info.get(settings.groupsClaim()));
+                    claims.claim(settings.groupsClaim(), findGroups(info).orElse(null));
                 }
-                if (lacksEmail) {
+                if (lacksEmail && info.containsKey("email")) {
                     claims.claim("email", info.get("email")).claim("email_verified", info.get("email_verified"));
                 }
             }
@@ -162,6 +163,26 @@ public final class OidcProvider {
             IamException _ = failures.of(e);
         }
         return claims.build();
+    }
+
+    /** Keycloak puts roles only into the access token, unless its mappers are changed. */
+    private JWTClaimsSet withAccessToken(JWTClaimsSet token, Map<String, Object> tokens) {
+        if (findGroups(token.getClaims()).isPresent() || !(tokens.get("access_token") instanceof String access)) {
+            return token;
+        }
+        try {
+            JWTClaimsSet verified = verify(access, List.of(),
+                    new JWTClaimsSet.Builder().subject(token.getSubject()).claim("azp", settings.clientId()));
+            return new JWTClaimsSet.Builder(token)
+                    .claim(settings.groupsClaim(), findGroups(verified.getClaims()).orElse(null)).build();
+        } catch (IamException _) {
+            // The access tokens of most providers are opaque.
+            return token;
+        }
+    }
+
+    private Optional<Object> findGroups(Map<String, Object> claims) {
+        return TokenClaims.find(claims, settings.groupsClaim());
     }
 
     private Map<String, Object> request(URI endpoint, Optional<String> authorization, Optional<String> form)
@@ -201,6 +222,7 @@ public final class OidcProvider {
         }
     }
 
+    /** @param audiences empty to accept any */
     private JWTClaimsSet verify(String token, List<String> audiences, JWTClaimsSet.Builder expected)
             throws IamException {
         try {
@@ -211,7 +233,8 @@ public final class OidcProvider {
             Set<JWSAlgorithm> algorithms = new HashSet<>(JWSAlgorithm.Family.RSA);
             algorithms.addAll(JWSAlgorithm.Family.EC);
             processor.setJWSKeySelector(new JWSVerificationKeySelector<>(algorithms, discover().keys));
-            processor.setJWTClaimsSetVerifier(new DefaultJWTClaimsVerifier<>(new HashSet<>(audiences),
+            processor.setJWTClaimsSetVerifier(new DefaultJWTClaimsVerifier<>(
+                    audiences.isEmpty() ? null : new HashSet<>(audiences),
                     expected.issuer(settings.issuer().toString()).build(), new HashSet<>(List.of("sub", "exp")), null) {
                 @Override
                 protected Date currentTime() {
@@ -230,24 +253,6 @@ public final class OidcProvider {
         } catch (ParseException | BadJOSEException | JOSEException e) {
             throw new IamException(Code.INVALID_IDENTITY, "The identity token is invalid: " + e.getMessage());
         }
-    }
-
-    private ExternalUser user(JWTClaimsSet token, List<String> audiences) {
-        Map<String, String> claims = new HashMap<>();
-        for (String name : List.of("sub", "azp", "preferred_username", "email")) {
-            if (token.getClaim(name) instanceof String value) {
-                claims.put(name, value);
-            }
-        }
-        if (!Boolean.TRUE.equals(token.getClaim("email_verified"))) {
-            claims.remove("email");
-        }
-        claims.put("aud", audiences.stream().filter(token.getAudience()::contains).findFirst().orElseThrow());
-        Object groups = token.getClaim(settings.groupsClaim());
-        return new ExternalUser("oidc:" + claims.getOrDefault("email", token.getSubject()),
-                "oidc-provider/" + settings.name(), settings.name(), claims,
-                (groups instanceof List<?> list ? list.stream() : Stream.ofNullable(groups)).map(String::valueOf)
-                        .toList());
     }
 
     private Discovery discover() throws IamException {
