@@ -17,6 +17,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.crypto.Cipher;
 import javax.crypto.KDF;
 import javax.crypto.KeyAgreement;
@@ -37,7 +39,10 @@ public final class RecoveryKey {
     private static final String BASE32_ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
     private static final int GROUP_LENGTH = 4;
     /** The time of parsing grows with the square of the length. */
-    private static final int MAX_PARSED_LETTERS = 4096;
+    private static final int MAX_PARSED_CHARS = 4096;
+    /** A word processor adds dashes, spaces and quotes of its own, and invisible marks such as soft hyphens. */
+    private static final String SEPARATORS = "\\s\\p{Z}\\p{Pd}\\u2212\\p{Cf}\\p{Pi}\\p{Pf}\"'";
+    private static final Pattern FOREIGN = Pattern.compile("[^A-Za-z2-7" + SEPARATORS + "]");
     private static final String MASTER_DERIVATION_LABEL = "spillway recovery of master key 1";
     private static final BigInteger BASE_POINT = BigInteger.valueOf(9);
 
@@ -69,18 +74,25 @@ public final class RecoveryKey {
      * @throws IllegalArgumentException if it was written wrongly; the message never repeats it
      */
     public static RecoveryKey parse(String written) {
-        String letters = written.replaceAll("[\\s-]", "").toUpperCase(Locale.ROOT);
-        if (letters.length() > MAX_PARSED_LETTERS) {
+        if (written.startsWith("{\\rtf") || written.startsWith("%PDF-")) {
+            throw new IllegalArgumentException("this is a formatted document; save the recovery key as plain text");
+        }
+        if (written.length() > MAX_PARSED_CHARS) {
             throw new IllegalArgumentException("a recovery key has 14 groups of 4 letters; this is far longer");
         }
+        Matcher foreign = FOREIGN.matcher(written);
+        if (foreign.find()) {
+            int point = written.codePointAt(foreign.start());
+            throw new IllegalArgumentException(
+                    "a recovery key has the letters A to Z and the digits 2 to 7 only; character %d is %s".formatted(
+                            foreign.start() + 1, point >= '0' && point <= '9'
+                                    ? "the digit " + (char) point
+                                    : "U+%04X %s".formatted(point, Character.getName(point))));
+        }
+        String letters = written.replaceAll("[" + SEPARATORS + "]", "").toUpperCase(Locale.ROOT);
         BigInteger number = BigInteger.ZERO;
         for (int at = 0; at < letters.length(); at++) {
-            int value = BASE32_ALPHABET.indexOf(letters.charAt(at));
-            if (value < 0) {
-                throw new IllegalArgumentException(
-                        "a recovery key has the letters A to Z and the digits 2 to 7 only; look for a 0, 1, 8 or 9");
-            }
-            number = number.shiftLeft(5).add(BigInteger.valueOf(value));
+            number = number.shiftLeft(5).add(BigInteger.valueOf(BASE32_ALPHABET.indexOf(letters.charAt(at))));
         }
         if (letters.length() != (KEY_BYTES + CHECK_BYTES) * 8 / 5) {
             throw new IllegalArgumentException("a recovery key has 14 groups of 4 letters; this has "

@@ -64,6 +64,24 @@ class RecoveryKeyTest {
         assertThatIllegalArgumentException().isThrownBy(() -> RecoveryKey.parse(text.substring(1)))
                 .withMessageContaining("14 groups");
         assertThatIllegalArgumentException().isThrownBy(() -> RecoveryKey.parse(text.replaceFirst(".", "0")))
-                .withMessageContaining("look for a 0");
+                .withMessageContaining("character 1 is the digit 0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\u2013", "\u2011", "\u2212", "\u00a0", "-\u00ad\r\n", "\u200b-"})
+    void aKeyFromADocumentIsRead(String separator) {
+        String text = RecoveryKey.create(random).text();
+
+        assertThat(RecoveryKey.parse("\ufeff\u201c" + text.replace("-", separator) + "\u201d").text()).isEqualTo(text);
+    }
+
+    @Test
+    void aRefusalNamesWhatIsNotPartOfAKey() {
+        String text = RecoveryKey.create(random).text();
+
+        assertThatIllegalArgumentException().isThrownBy(() -> RecoveryKey.parse("Recovery key: " + text))
+                .withMessageContaining("character 13 is U+003A COLON");
+        assertThatIllegalArgumentException().isThrownBy(() -> RecoveryKey.parse("{\\rtf1\\ansi " + text + "}"))
+                .withMessageContaining("plain text");
     }
 }
