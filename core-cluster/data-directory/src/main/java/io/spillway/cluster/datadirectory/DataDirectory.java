@@ -1,14 +1,15 @@
 package io.spillway.cluster.datadirectory;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.file.FileTrees;
@@ -26,8 +27,11 @@ public final class DataDirectory implements AutoCloseable {
     private static final String LOCK = "lock";
     /** The marker file of an unfinished restore. */
     private static final String RESTORING = "restoring";
+    /** A newly formatted file system has this folder, which only root may read. */
+    private static final String LOST_AND_FOUND = "lost+found";
     /** The files that this class manages in the root. Metadata and volumes have their own folders. */
     private static final Set<String> OWN_NAMES = Set.of(IDENTITY, PROVISIONAL_IDENTITY, LOCK);
+    private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
 
     private final Path path;
     private final DirectoryLock lock;
@@ -48,9 +52,43 @@ public final class DataDirectory implements AutoCloseable {
         try {
             refuseUnfinishedRestore(path);
             refuseForeign(path);
+            makePrivateAgain(path);
             return createAndLock(path);
         } catch (IOException e) {
             throw unusableError(path, e);
+        }
+    }
+
+    /**
+     * Undoes a recursive change of permissions, as Kubernetes makes for {@code fsGroup}. The root stays as it is, or
+     * Kubernetes would repeat that change at each start. The identity comes last, because it tells whether work is left.
+     */
+    private static void makePrivateAgain(Path path) throws IOException {
+        Path identity = path.resolve(IDENTITY);
+        if (isComplete(path) && !OWNER_ONLY.containsAll(Files.getPosixFilePermissions(identity))) {
+            for (Path entry : listEntries(path, Set.of(IDENTITY))) {
+                makePrivate(entry);
+            }
+            makePrivate(identity);
+        }
+    }
+
+    private static void makePrivate(Path entry) throws IOException {
+        try {
+            if (!Files.isSymbolicLink(entry)) {
+                Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(entry);
+                permissions.retainAll(OWNER_ONLY);
+                Files.setPosixFilePermissions(entry, permissions);
+            }
+        } catch (FileSystemException _) {
+            // It belongs to another user. If it is the master key, the start fails with that file's name.
+        }
+    }
+
+    private static List<Path> listEntries(Path path, Set<String> except) throws IOException {
+        try (Stream<Path> entries = Files.list(path)) {
+            return entries.filter(entry -> !entry.endsWith(LOST_AND_FOUND)
+                    && !except.contains(entry.getFileName().toString())).toList();
         }
     }
 
@@ -80,8 +118,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private static DataDirectory createAndLock(Path path) throws DataDirectoryException, IOException {
-        Files.createDirectories(path,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectories(path, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
         DirectoryLock lock = DirectoryLock.acquire(path.resolve(LOCK));
         try {
             Optional<NodeIdentity> identity = identityOf(path);
@@ -190,15 +227,9 @@ public final class DataDirectory implements AutoCloseable {
             throw new DataDirectoryException("there is a node in " + path
                     + ", which a restore would replace; name an empty folder with --data");
         }
-        if (!Files.exists(path)) {
-            return;
-        }
-        try (Stream<Path> entries = Files.list(path)) {
-            Optional<Path> found = entries.filter(entry -> !entry.getFileName().toString().equals(LOCK)).findFirst();
-            if (found.isPresent()) {
-                throw new DataDirectoryException(
-                        "the folder " + path + " is not empty; name an empty one with --data to restore into");
-            }
+        if (Files.exists(path) && !listEntries(path, Set.of(LOCK)).isEmpty()) {
+            throw new DataDirectoryException(
+                    "the folder " + path + " is not empty; name an empty one with --data to restore into");
         }
     }
 
@@ -208,11 +239,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private void removeAllBut(Set<String> names) throws IOException {
-        Set<Path> left = names.stream().map(path::resolve).collect(Collectors.toSet());
-        for (Path entry : FileTrees.walk(path).reversed()) {
-            if (!entry.equals(path) && !left.contains(entry)) {
-                Files.delete(entry);
-            }
+        for (Path entry : listEntries(path, names)) {
+            FileTrees.delete(entry);
         }
     }
 
@@ -228,14 +256,11 @@ public final class DataDirectory implements AutoCloseable {
         if (isComplete(path) || Files.exists(path.resolve(PROVISIONAL_IDENTITY))) {
             return;
         }
-        try (Stream<Path> entries = Files.list(path)) {
-            List<String> foreign = entries.map(entry -> entry.getFileName().toString())
-                    .filter(name -> !OWN_NAMES.contains(name) && !name.endsWith(PrivateFile.TEMPORARY_SUFFIX)).sorted()
-                    .limit(3).toList();
-            if (!foreign.isEmpty()) {
-                throw new DataDirectoryException("the folder " + path + " has no identity file but other files ("
-                        + String.join(", ", foreign) + "); name an empty folder with --data, or mount the right disk");
-            }
+        List<String> foreign = listEntries(path, OWN_NAMES).stream().map(entry -> entry.getFileName().toString())
+                .filter(name -> !name.endsWith(PrivateFile.TEMPORARY_SUFFIX)).sorted().limit(3).toList();
+        if (!foreign.isEmpty()) {
+            throw new DataDirectoryException("the folder " + path + " has no identity file but other files ("
+                    + String.join(", ", foreign) + "); name an empty folder with --data, or mount the right disk");
         }
     }
 

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Optional;
 
+import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -125,6 +126,33 @@ class DataDirectoryTest {
         assertThatExceptionOfType(DataDirectoryException.class).isThrownBy(() -> DataDirectory.claim(folder))
                 .withMessageContaining("has no identity file but other files (thesis.tex)");
         assertThat(folder).isDirectoryNotContaining("glob:**lock");
+    }
+
+    @Test
+    void aNewFileSystemCountsAsEmptyAndKeepsItsLostAndFound() throws Exception {
+        Path recovered = Files.createFile(Files.createDirectory(folder.resolve("lost+found")).resolve("#12"));
+
+        DataDirectory.claimForRestore(folder).close();
+        Files.delete(folder.resolve("restoring"));
+        initialise(folder);
+
+        assertThat(recovered).exists();
+    }
+
+    @Test
+    void filesAreMadePrivateAgainAfterKubernetesHasGivenThemToAGroup() throws Exception {
+        initialise(folder);
+        Path keys = Files.createDirectory(folder.resolve("encryption"));
+        Path master = Files.createFile(folder.resolve("master.key"));
+        for (Path entry : FileTrees.walk(folder)) {
+            Files.setAttribute(entry, "unix:mode", Files.isDirectory(entry) ? 02770 : 0660);
+        }
+
+        DataDirectory.claim(folder).close();
+
+        assertThat(permissions(master)).isEqualTo("rw-------");
+        assertThat(permissions(keys)).isEqualTo("rwx------");
+        assertThat(permissions(folder)).as("a changed root would make Kubernetes repeat it").isEqualTo("rwxrwx---");
     }
 
     @Test
