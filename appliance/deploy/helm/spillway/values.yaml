@@ -10,7 +10,7 @@ imagePullSecrets: []
 replicas: 1
 
 rootKey:
-  # Required: a Secret with the keys access-key and secret-key.
+  # Required: a Secret with the keys access-key and secret-key. A changed key replaces the old one when the pods restart.
   existingSecret: ""
 
 cluster:

@@ -1,3 +1,4 @@
+{{- include "spillway.requireExact" (list "configuration" .Values.configuration) }}
 apiVersion: v1
 kind: ConfigMap
 metadata:

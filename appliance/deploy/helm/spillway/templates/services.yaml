@@ -4,7 +4,7 @@ metadata:
   name: {{ include "spillway.name" . }}
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "spillway.labels" . | nindent 4 }}
-  annotations: {{ toJson .Values.service.annotations }}
+  annotations: {{ include "spillway.texts" (list "service.annotations" .Values.service.annotations) }}
 spec:
   type: {{ .Values.service.type }}
   selector: {{- include "spillway.selector" . | nindent 4 }}

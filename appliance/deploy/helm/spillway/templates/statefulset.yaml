@@ -3,6 +3,9 @@
 {{- fail "replicas must be 1, or 3 or more: two nodes lose their quorum when either stops" }}
 {{- end }}
 {{- $rootKey := required "set rootKey.existingSecret to a Secret with the keys access-key and secret-key" .Values.rootKey.existingSecret }}
+{{- range ternary .Values.buckets list (kindIs "slice" .Values.buckets) }}
+{{- $_ := include "spillway.text" (list "a name in buckets" .) }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -21,10 +24,10 @@ spec:
   template:
     metadata:
       labels:
-        {{- range $name, $value := merge (include "spillway.labels" . | fromYaml) (.Values.podLabels | default dict) }}
+        {{- range $name, $value := merge (include "spillway.labels" . | fromYaml) (include "spillway.texts" (list "podLabels" .Values.podLabels) | fromJson) }}
         {{ $name }}: {{ $value | quote }}
         {{- end }}
-      annotations: {{ merge (dict "checksum/configuration" (toJson .Values.configuration | sha256sum)) .Values.podAnnotations | toJson }}
+      annotations: {{ merge (dict "checksum/configuration" (toJson .Values.configuration | sha256sum)) (include "spillway.texts" (list "podAnnotations" .Values.podAnnotations) | fromJson) | toJson }}
     spec:
       serviceAccountName: {{ .Values.serviceAccountName | quote }}
       automountServiceAccountToken: false
@@ -32,7 +35,7 @@ spec:
       terminationGracePeriodSeconds: 100
       securityContext: {{ toJson .Values.podSecurityContext }}
       imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
-      nodeSelector: {{ toJson .Values.nodeSelector }}
+      nodeSelector: {{ include "spillway.texts" (list "nodeSelector" .Values.nodeSelector) }}
       tolerations: {{ toJson .Values.tolerations }}
       affinity:
         {{- if .Values.affinity }}
@@ -46,7 +49,7 @@ spec:
         {{- end }}
       containers:
         - name: spillway
-          image: "{{ required "set image.repository to the repository to which you pushed the image" .Values.image.repository }}:{{ required "set image.tag, or install the packaged chart" (.Values.image.tag | default .Chart.AppVersion) }}"
+          image: {{ include "spillway.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           args: [serve, --config, /etc/spillway/spillway.yaml]
           env:
@@ -124,7 +127,7 @@ spec:
         {{- if .Values.config.files }}
         # Beside the node, because the admin token is in its data directory.
         - name: config
-          image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+          image: {{ include "spillway.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           command: [bash, /etc/spillway/apply.sh, /etc/spillway/folder{{ if .Values.config.prune }}, --prune{{ end }}]
           env:
@@ -176,4 +179,4 @@ spec:
         {{- end }}
         resources:
           requests:
-            storage: {{ .Values.persistence.size }}
+            storage: {{ toJson .Values.persistence.size }}
