@@ -37,27 +37,23 @@ public final class RootCredentials {
         this.file = file;
     }
 
-    /**
-     * Returns the root key, creating it at the first start.
-     *
-     * @throws CredentialsException if the environment names another key than the file
-     */
-    public static AccessKey loadOrCreate(Path dataDirectory, Map<String, String> environment,
-            Supplier<AccessKey> generator)
-            throws CredentialsException {
-        RootCredentials credentials = new RootCredentials(dataDirectory.resolve(FILE_NAME));
+    /** @param former the key in the file, if the environment has changed since that was written */
+    public record RootKey(AccessKey current, Optional<AccessKey> former) {}
+
+    /** Returns the root key, creating its file at the first start. */
+    public static RootKey loadOrCreate(Path dataDirectory, Map<String, String> environment,
+            Supplier<AccessKey> generator) throws CredentialsException {
         Optional<AccessKey> given = fromEnvironment(environment);
-        Optional<AccessKey> kept = credentials.read();
+        Optional<AccessKey> kept = new RootCredentials(dataDirectory.resolve(FILE_NAME)).read();
+        AccessKey current = given.or(() -> kept).orElseGet(generator);
         if (kept.isEmpty()) {
-            AccessKey key = given.orElseGet(generator);
-            credentials.write(key);
-            return key;
+            save(dataDirectory, current);
         }
-        if (given.isPresent() && !given.equals(kept)) {
-            throw new CredentialsException("%s and %s name another key than %s; unset them, or use that key"
-                    .formatted(ID_VARIABLE, SECRET_VARIABLE, credentials.file));
-        }
-        return kept.get();
+        return new RootKey(current, kept.filter(key -> !key.equals(current)));
+    }
+
+    public static void save(Path dataDirectory, AccessKey key) throws CredentialsException {
+        new RootCredentials(dataDirectory.resolve(FILE_NAME)).write(key);
     }
 
     /** Returns the modification time of the file. */

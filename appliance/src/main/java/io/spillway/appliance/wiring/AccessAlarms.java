@@ -13,6 +13,7 @@ import java.util.Set;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.api.access.BucketAccess;
+import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.alarm.AlarmKind;
@@ -35,7 +36,7 @@ final class AccessAlarms {
     private final DirectoryEngine directory;
     private final IdentityAdministration identities;
     private final SealedAccessKeys keys;
-    private final String rootKeyId;
+    private final AccessKey rootKey;
     private final AlarmBook alarms;
     private final Clock clock;
     /** The buckets that every check reads, because their policy has faults or could not be read. */
@@ -49,17 +50,18 @@ final class AccessAlarms {
         this.directory = cluster.directory();
         this.identities = identities;
         this.keys = keys;
-        this.rootKeyId = root.key().id();
+        this.rootKey = root.key().current();
         this.alarms = alarms;
         this.clock = clock;
     }
 
     synchronized void check() throws IamException {
         Map<AlarmSubject, String> found = new HashMap<>();
-        if (keys.end(rootKeyId).filter(end -> !end.isAfter(clock.instant())).isPresent()) {
-            found.put(AlarmKind.ROOT_KEY.of(rootKeyId), "A node has this key as its root key, but it stays invalid."
-                    + " Remove the file credentials from its data directory, unset or change SPILLWAY_ROOT_ACCESS_KEY"
-                    + " and SPILLWAY_ROOT_SECRET_KEY, and restart it.");
+        if (keys.find(rootKey.id()).filter(rootKey::equals).isEmpty()) {
+            found.put(AlarmKind.ROOT_KEY.of(rootKey.id()), "A node has this key as its root key, but the key was"
+                    + " withdrawn, or has another secret in the cluster. Restart the node with a valid or a new key in"
+                    + " SPILLWAY_ROOT_ACCESS_KEY and SPILLWAY_ROOT_SECRET_KEY; or unset them, and first remove the file"
+                    + " credentials from its data directory.");
         }
         if (directory.isLeader()) {
             identities.policyFaults().forEach((arn, faults) -> found.put(AlarmKind.ACCESS_POLICY.of(arn),

@@ -25,10 +25,13 @@ import io.spillway.keys.AccountKeys;
 import io.spillway.keys.MasterKey;
 import io.spillway.membership.ClusterMembership;
 import jakarta.inject.Singleton;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Assembles access keys, admin keys and quotas. */
 @Factory
 final class AccessFactory {
+    private static final Logger LOG = LoggerFactory.getLogger(AccessFactory.class);
     /** The clocks of the nodes and of a file server may differ by this much. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(2);
 
@@ -47,8 +50,13 @@ final class AccessFactory {
     @Singleton
     SealedAccessKeys accessKeys(MasterKey master, NodeFactory.RootAccess root)
             throws CredentialsException, ObjectStoreException {
-        SealedAccessKeys keys = SealedAccessKeys.open(directory, directory::accessKeys, master, clock, root.key().id());
-        registerRootKey(root.key(), keys);
+        SealedAccessKeys keys = SealedAccessKeys.open(directory, directory::accessKeys, master, clock,
+                root.key().current().id());
+        if (root.key().former().isPresent()) {
+            replaceRootKey(root.key().former().get(), root.key().current(), keys);
+        } else {
+            registerRootKey(root.key().current(), keys);
+        }
         return keys;
     }
 
@@ -73,18 +81,22 @@ final class AccessFactory {
 
     /**
      * Registers the root key at every start, since a crash may have come between writing and registering it. With a
-     * withdrawn key the node serves all other keys, and {@link AccessAlarms} reports it.
+     * withdrawn key or another secret, the node serves all other keys, and {@link AccessAlarms} reports it.
      */
     private void registerRootKey(AccessKey root, SealedAccessKeys keys)
             throws CredentialsException, ObjectStoreException {
-        Optional<AccessKey> known = keys.find(root.id());
-        if (known.isEmpty()) {
-            if (!keys.wasWithdrawn(root) && !wasReplaced(keys)) {
-                keys.add(root, Optional.empty());
-            }
-        } else if (!known.get().equals(root)) {
-            throw new CredentialsException("the key " + root.id() + " in the file credentials has another secret or "
-                    + "account than the cluster knows; put the file's own text back, or remove the file for a new key");
+        if (keys.find(root.id()).isEmpty() && !keys.wasWithdrawn(root) && !wasReplaced(keys)) {
+            keys.add(root, Optional.empty());
+        }
+    }
+
+    /** The file changes last, so that the next start repeats an interrupted change, or corrects a refused one. */
+    private void replaceRootKey(AccessKey former, AccessKey root, SealedAccessKeys keys)
+            throws CredentialsException, ObjectStoreException {
+        if (keys.replaceRoot(former, root)) {
+            RootCredentials.save(configuration.node().data(), root);
+            LOG.warn("SPILLWAY_ROOT_ACCESS_KEY or its secret has changed, so the former root key {} no longer works.",
+                    former.id());
         }
     }
 

@@ -14,7 +14,6 @@ import io.spillway.appliance.node.Bootstrap;
 import io.spillway.appliance.node.NativeLibraries;
 import io.spillway.appliance.node.NodeFolders;
 import io.spillway.appliance.node.StartException;
-import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.AccountName;
@@ -42,7 +41,7 @@ final class NodeFactory {
     }
 
     /** The root key of S3 and the token of the admin API. */
-    record RootAccess(AccessKey key, Secret adminToken) {}
+    record RootAccess(RootCredentials.RootKey key, Secret adminToken) {}
 
     @Singleton
     Bootstrap bootstrap(Launch launch) throws StartException, DataDirectoryException {

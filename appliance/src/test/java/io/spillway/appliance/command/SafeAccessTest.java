@@ -19,9 +19,14 @@ import io.spillway.admin.AdminClient;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.wiring.Appliance;
 import io.spillway.cluster.datadirectory.AdminToken;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -110,6 +115,35 @@ class SafeAccessTest {
         try (Appliance _ = start("127.0.0.1:0", Map.of())) {
             assertThat(CommandRun.of("key", "list", "--data", data).out()).doesNotContain("first-root");
         }
+    }
+
+    private static boolean works(Appliance appliance, String id, String secret) {
+        try (S3Client s3 = S3Client.builder().endpointOverride(appliance.s3()).region(Region.US_EAST_1)
+                .credentialsProvider(() -> AwsBasicCredentials.create(id, secret)).build()) {
+            return s3.listBuckets().sdkHttpResponse().isSuccessful();
+        } catch (S3Exception _) {
+            return false;
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aChangedRootKeyReplacesTheFormerOneWhichDoesNotReturn() throws Exception {
+        start("127.0.0.1:0", rootKey("root", "leaked-secret")).close();
+        try (Appliance appliance = start("127.0.0.1:0", rootKey("root", "second-secret"))) {
+            assertThat(works(appliance, "root", "second-secret")).isTrue();
+            assertThat(works(appliance, "root", "leaked-secret")).isFalse();
+        }
+        try (Appliance appliance = start("127.0.0.1:0", rootKey("root", "leaked-secret"))) {
+            assertThat(works(appliance, "root", "leaked-secret")).isFalse();
+            assertThat(works(appliance, "root", "second-secret")).isTrue();
+            DisasterScenario.await(() -> CommandRun.of("status", "--data", data).out().contains("root key root"));
+        }
+        try (Appliance appliance = start("127.0.0.1:0", rootKey("other", "third-secret"))) {
+            assertThat(works(appliance, "other", "third-secret")).isTrue();
+            assertThat(works(appliance, "root", "second-secret")).isFalse();
+        }
+        assertThat(data.resolve("credentials")).content().contains("third-secret");
     }
 
     @Test

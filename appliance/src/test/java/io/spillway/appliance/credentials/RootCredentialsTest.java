@@ -67,15 +67,6 @@ class RootCredentialsTest {
         assertThat(ensure(NOTHING)).isEqualTo(first);
     }
 
-    @Test
-    void anotherKeyInTheEnvironmentIsRefused() throws Exception {
-        ensure(NOTHING);
-
-        assertThatExceptionOfType(CredentialsException.class).isThrownBy(() -> ensure(GIVEN))
-                .withMessageContaining("name another key than " + folder.resolve("credentials"))
-                .withMessageNotContaining("a/secret+of=ours");
-    }
-
     @ParameterizedTest
     @CsvSource(nullValues = "-", textBlock = """
             key,     -,         SPILLWAY_ROOT_SECRET_KEY is missing
@@ -119,6 +110,6 @@ class RootCredentialsTest {
     }
 
     private AccessKey ensure(Map<String, String> environment) throws CredentialsException {
-        return RootCredentials.loadOrCreate(folder, environment, () -> generator.next(AccountName.DEFAULT));
+        return RootCredentials.loadOrCreate(folder, environment, () -> generator.next(AccountName.DEFAULT)).current();
     }
 }

@@ -302,6 +302,31 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
         return Optional.ofNullable(keys.entries().get(rootKeyId)).map(DecryptedKey::key);
     }
 
+    /**
+     * Registers a changed root key. It deletes a former secret of the same ID, and disables a former key of another ID.
+     *
+     * @return false, without a change, if the new key was withdrawn or its ID belongs to a third key
+     */
+    public synchronized boolean replaceRoot(AccessKey former, AccessKey root) throws ObjectStoreException.Unavailable {
+        directory.awaitCurrent();
+        if (find(root.id()).filter(root::equals).isEmpty()) {
+            DecryptedKey holder = keys.entries().get(root.id());
+            if (deleted.find(root).isPresent() || (holder != null && !holder.key.equals(former))) {
+                return false;
+            }
+            if (holder != null) {
+                deleted.mark(former, DeletedRootKeys.Cause.OPERATOR);
+                propose(former.id(), new RemoveAccessKey(former.id()));
+                keys.entries().remove(former.id());
+            }
+            add(root, Optional.empty(), Optional.empty(), Optional.empty());
+        }
+        if (find(former.id()).filter(former::equals).isPresent()) {
+            disableAt(former.id(), Optional.of(clock.instant()));
+        }
+        return true;
+    }
+
     /** Deletes the root key of a former peer, even if it is this site's too. */
     public synchronized void removePeerRoot(String id) {
         DecryptedKey known = keys.entries().get(id);
