@@ -2,12 +2,9 @@ package io.spillway.share.free;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.BatchReads;
@@ -23,46 +20,36 @@ import io.spillway.transfer.PartsDigest;
 
 /** Compares the bytes of files with their objects, and keeps each file that differs. */
 record ContentCheck(ContainerName bucket, ShareFolder tree, BatchReads reads, Throttle throttle) {
-    /** Each thread holds one batch, so a job holds up to 32 MiB. */
-    static final int THREADS = 8;
     /** Each file weighs at least this much, so that a batch of tiny files does not wait for a share too long. */
     private static final int MIN_WEIGHT = ItemBatch.MAX_BYTES / 256;
 
-    private interface BatchCheck {
-        void apply(List<CheckedFile> batch) throws ObjectStoreException;
+    private interface FileCheck {
+        void apply(CheckedFile file, ShareFolder folder) throws IOException, ObjectStoreException;
     }
 
     /** Downloads, decrypts and compares every byte. Neither a local copy nor the read cache is used. */
-    void compareWithTarget(List<CheckedFile> files) throws ObjectStoreException, InterruptedException {
+    void compareWithTarget(List<CheckedFile> files) throws ObjectStoreException {
         forEachBatch(files, batch -> {
             List<Optional<ObjectContent>> fetched = batch.size() == 1
                     ? List.of(Optional.empty())
                     : reads.fetchFromTargets(bucket, batch.stream().map(CheckedFile::object).toList());
-            for (int i = 0; i < batch.size(); i++) {
-                compare(batch.get(i), fetched.get(i));
-            }
+            forEachFile(batch, (file, folder) -> compare(file, folder, fetched.get(batch.indexOf(file))));
         });
     }
 
     /** Saves a second download of files that were read back before. An ETag need not be an MD5, so it only confirms. */
-    void compareWithEtags(List<CheckedFile> files) throws ObjectStoreException, InterruptedException {
-        forEachBatch(files, batch -> {
-            for (CheckedFile file : batch) {
-                try {
-                    if (!computeEtag(file).equals(file.object().etag())) {
-                        compare(file, Optional.empty());
-                    }
-                } catch (IOException e) {
-                    file.keepOnShare(e);
-                }
+    void compareWithEtags(List<CheckedFile> files) throws ObjectStoreException {
+        forEachBatch(files, batch -> forEachFile(batch, (file, folder) -> {
+            if (!computeEtag(file, folder).equals(file.object().etag())) {
+                compare(file, folder, Optional.empty());
             }
-        });
+        }));
     }
 
-    private String computeEtag(CheckedFile file) throws IOException {
+    private String computeEtag(CheckedFile file, ShareFolder folder) throws IOException {
         var digest = new PartsDigest(ChecksumAlgorithm.MD5, file.object().partSizes());
         ByteBuffer buffer = ByteBuffer.allocate(bufferSize(file));
-        try (OpenFile source = open(file)) {
+        try (OpenFile source = folder.openFile(file.fileName())) {
             while (source.fill(buffer.clear()).hasRemaining()) {
                 throttle.throwIfStopped();
                 digest.update(buffer.array(), buffer.limit());
@@ -72,11 +59,12 @@ record ContentCheck(ContainerName bucket, ShareFolder tree, BatchReads reads, Th
         return digest.etag();
     }
 
-    private void compare(CheckedFile file, Optional<ObjectContent> fetched) throws ObjectStoreException {
+    private void compare(CheckedFile file, ShareFolder folder, Optional<ObjectContent> fetched)
+            throws IOException, ObjectStoreException {
         ByteBuffer stored = ByteBuffer.allocate(bufferSize(file));
         ByteBuffer original = ByteBuffer.allocate(bufferSize(file));
         try (ObjectContent content = fetched.isPresent() ? fetched.get() : reads.openInTarget(bucket, file.object());
-                OpenFile source = open(file)) {
+                OpenFile source = folder.openFile(file.fileName())) {
             boolean equal = true;
             while (equal && content.read(stored.clear()) >= 0) {
                 throttle.throttleAndCount(stored.flip().remaining());
@@ -87,8 +75,6 @@ record ContentCheck(ContainerName bucket, ShareFolder tree, BatchReads reads, Th
                         "its contents differ, although size and time are equal; offload with --checksum");
             }
             file.keepIfChanged(source.status());
-        } catch (IOException e) {
-            file.keepOnShare(e);
         } catch (ObjectStoreException.Archived _) {
             file.keepOnShare(Outcome.ARCHIVED, "");
         } catch (ObjectStoreException.NoSuchVersion _) {
@@ -102,39 +88,31 @@ record ContentCheck(ContainerName bucket, ShareFolder tree, BatchReads reads, Th
         return Math.clamp(file.status().size(), 1, ObjectContent.PREFERRED_BUFFER);
     }
 
-    private OpenFile open(CheckedFile file) throws IOException {
-        try (ShareFolder folder = tree.openFolder(CheckedFile.folderOf(file.name()))) {
-            return folder.openFile(file.fileName());
+    /** Opens each folder of a batch once. */
+    private void forEachFile(List<CheckedFile> batch, FileCheck check) throws ObjectStoreException {
+        for (Map.Entry<String, List<CheckedFile>> members : CheckedFile.safeByFolder(batch).entrySet()) {
+            try (ShareFolder folder = tree.openFolder(members.getKey())) {
+                for (CheckedFile file : members.getValue()) {
+                    try {
+                        check.apply(file, folder);
+                    } catch (IOException e) {
+                        file.keepOnShare(e);
+                    }
+                }
+            } catch (IOException e) {
+                members.getValue().forEach(file -> file.keepOnShare(e));
+            }
         }
     }
 
-    /** Uses platform threads, because a hung share would block the carriers of virtual ones. */
-    private void forEachBatch(List<CheckedFile> files, BatchCheck check)
-            throws ObjectStoreException, InterruptedException {
-        try (var workers = Executors.newFixedThreadPool(THREADS,
-                Thread.ofPlatform().daemon().name("free-check-", 0).factory())) {
-            List<Future<?>> results = new ArrayList<>();
-            for (List<CheckedFile> batch : Batches.byWeight(files,
-                    file -> Math.clamp(file.status().size(), MIN_WEIGHT, ItemBatch.MAX_BYTES), ItemBatch.MAX_BYTES)) {
-                results.add(workers.submit(() -> {
+    /** Each thread holds one batch, so a job holds up to 32 MiB. */
+    private void forEachBatch(List<CheckedFile> files, Workers.Task<List<CheckedFile>, ObjectStoreException> check)
+            throws ObjectStoreException {
+        Workers.forEach(Batches.byWeight(files,
+                file -> Math.clamp(file.status().size(), MIN_WEIGHT, ItemBatch.MAX_BYTES), ItemBatch.MAX_BYTES),
+                ObjectStoreException.class, batch -> {
                     throttle.throwIfStopped();
                     check.apply(batch);
-                    return null;
-                }));
-            }
-            try {
-                for (Future<?> result : results) {
-                    result.get();
-                }
-            } finally {
-                results.forEach(result -> result.cancel(false));
-            }
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof ObjectStoreException failure) {
-                throw failure;
-            }
-            throttle.throwIfStopped();
-            throw new IllegalStateException("the comparison of files has failed", e);
-        }
+                });
     }
 }

@@ -49,7 +49,7 @@ final class FileWindows {
     List<CheckedFile> next() {
         List<CheckedFile> files = new ArrayList<>();
         long bytes = 0;
-        while (files.size() < MAX_FILES && (bytes < MAX_BYTES || files.size() < ContentCheck.THREADS)) {
+        while (files.size() < MAX_FILES && (bytes < MAX_BYTES || files.size() < Workers.THREADS)) {
             throttle.throwIfStopped();
             Optional<Entry> entry = walk.next();
             if (entry.isEmpty()) {

@@ -308,7 +308,7 @@ final class FreeRun extends FreePass {
         // The checkpoint fails on a node that has lost the leadership during the checks.
         save(progress());
         requireReachable(share);
-        CheckedFile.safeByFolder(files).forEach((folder, members) -> {
+        Workers.forEachFolder(files, (folder, members) -> {
             run.throttle().throwIfStopped();
             try {
                 change.apply(folder, members);

@@ -82,11 +82,11 @@ public final class Quarantine implements Closeable {
     /** Moves checked files of one folder here, and gives an outcome to each file that stays. */
     void moveIn(FreeJob job, String folder, List<CheckedFile> files, Share origin, Instant now, String advice)
             throws IOException {
-        try (ShareFolder from = share.openFolder(folder); ShareFolder to = jobs.createFolder(job.id() + "/" + folder)) {
+        try (ShareFolder from = share.openFolder(folder); ShareFolder to = createFolder(job.id() + "/" + folder)) {
             var note = new FolderNote(from, jobs.owner());
             // The note comes first, so that no crash leaves a file missing without an explanation.
             note.append(job.request(), folder, files, now, advice);
-            for (CheckedFile file : files) {
+            Workers.forEachFile(origin, files, file -> {
                 try {
                     if (file.confirmUnused(from, origin)) {
                         moveIn(file, from, to, origin);
@@ -94,11 +94,15 @@ public final class Quarantine implements Closeable {
                 } catch (IOException e) {
                     file.keepOnShare(e);
                 }
-            }
+            });
             to.sync();
             from.sync();
-
         }
+    }
+
+    /** Folders share parents, and no thread may use a parent whose creation another has yet to make durable. */
+    private synchronized ShareFolder createFolder(String relative) throws IOException {
+        return jobs.createFolder(relative);
     }
 
     void addToNote(FreeRequest request, String folder, List<CheckedFile> files, Instant now, String advice)
@@ -127,7 +131,7 @@ public final class Quarantine implements Closeable {
     /** Deletes proven files of one folder below a job's folder, and gives an outcome to each file that stays. */
     static void delete(ShareFolder job, String folder, List<ProvenFile> files, Share origin) throws IOException {
         try (ShareFolder opened = job.openFolder(folder)) {
-            for (ProvenFile proven : files) {
+            Workers.forEachFile(origin, files, proven -> {
                 CheckedFile file = proven.file();
                 try {
                     file.measureHoles(opened);
@@ -138,7 +142,7 @@ public final class Quarantine implements Closeable {
                 } catch (IOException e) {
                     file.keepOnShare(e);
                 }
-            }
+            });
             opened.sync();
         }
     }

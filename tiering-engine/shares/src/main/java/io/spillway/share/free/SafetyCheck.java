@@ -45,12 +45,12 @@ record SafetyCheck(FreeJob job, Share share, ShareFolder tree, BatchReads reads,
             }
         }
         boolean keepsArrivals = !isInQuarantine() && !job.request().idle().isZero() && offsite.selectsByTime();
-        CheckedFile.safeByFolder(files).forEach((name, members) -> {
+        Workers.forEachFolder(files, (name, members) -> {
             try (ShareFolder folder = tree.openFolder(name)) {
                 if (folder.status().device() != tree.status().device()) {
                     members.forEach(file -> file.keepOnShare(Outcome.OTHER_FILE_SYSTEM, ""));
                 }
-                members.forEach(file -> checkAttributes(file, folder));
+                Workers.forEachFile(share, members, file -> checkAttributes(file, folder));
                 if (keepsArrivals) {
                     CheckedFile.stillSafe(members).forEach(file -> checkArrival(file, folder));
                 }
