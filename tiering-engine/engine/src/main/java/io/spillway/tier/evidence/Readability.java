@@ -53,6 +53,8 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
             throws ObjectStoreException {
         Map<VersionId, Loss> faults = localFaults(bucket.ref(), versions);
         Function<Held, Optional<Loss>> known = packs.knownLossLookup();
+        // Thousands of small versions share one pack.
+        Map<Held, Optional<Loss>> byPack = new HashMap<>();
         Set<String> destroyed = destroyedKeys.get();
         boolean doubts = packs.mayBeDamaged(bucket.ref());
         Map<VersionId, Loss> losses = new HashMap<>();
@@ -61,9 +63,11 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
             boolean local = version.local() && !faults.containsKey(id);
             Optional<Loss> loss = Optional.ofNullable(faults.get(id));
             if (version.target().isPresent() && (!local || doubts)) {
-                loss = packs.objects().findByVersion(bucket.ref(), id).flatMap(pack -> known.apply(pack)
-                        .or(() -> alarms.corruptInTargetSince(new AlarmBook.Version(bucket.ref(), version.generation()))
-                                .map(since -> Loss.of(Loss.Kind.ALTERED, pack, since))));
+                loss = packs.objects().findByVersion(bucket.ref(), id)
+                        .flatMap(pack -> byPack.computeIfAbsent(pack, known)
+                                .or(() -> alarms
+                                        .corruptInTargetSince(new AlarmBook.Version(bucket.ref(), version.generation()))
+                                        .map(since -> Loss.of(Loss.Kind.ALTERED, pack, since))));
                 // A scrub records no damage of chunks that have a remote copy, so they are read once that has failed.
                 if (loss.isPresent() && local && verifyLocalBytes(bucket.ref(), version).orElse(true)) {
                     loss = Optional.empty();
