@@ -2,10 +2,10 @@ package io.spillway.share.free;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -47,21 +47,21 @@ final class Workers {
     /** Starts the items in order, and none after the first failure, which it throws. */
     static <T, E extends Exception> void forEach(List<T> items, Class<E> failureType, Task<T, E> task) throws E {
         var next = new AtomicInteger();
-        var failure = new AtomicReference<Exception>();
+        var failures = new ConcurrentLinkedQueue<Exception>();
         Runnable worker = () -> {
             try {
                 for (int i = next.getAndIncrement(); i < items.size(); i = next.getAndIncrement()) {
                     task.apply(items.get(i));
                 }
             } catch (Exception e) {
-                failure.compareAndSet(null, e);
+                failures.add(e);
             } finally {
                 next.set(items.size());
             }
         };
         CompletableFuture.allOf(Stream.generate(() -> CompletableFuture.runAsync(worker, POOL))
                 .limit(Math.min(THREADS, items.size())).toArray(CompletableFuture<?>[]::new)).join();
-        Exception first = failure.get();
+        Exception first = failures.peek();
         if (first instanceof RuntimeException unchecked) {
             throw unchecked;
         }
