@@ -3,6 +3,7 @@ package io.spillway.transfer.bucket;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -14,6 +15,7 @@ import io.spillway.cluster.api.imports.DirectPack;
 import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.Encryption;
@@ -58,7 +60,7 @@ public final class BucketWriter {
     private final Instant created;
     private final boolean storesLocally;
     private final Wait externalWait;
-    private final Semaphore large = new Semaphore(MAX_CONCURRENT_LARGE_WRITES, true);
+    private final LargeWrites large = new LargeWrites(MAX_CONCURRENT_LARGE_WRITES);
     /** Limits concurrent medium-sized objects, so that a source is not opened long before it is read. */
     private final Semaphore streams;
     /** The job's share of the store's write buffers. */
@@ -174,7 +176,7 @@ public final class BucketWriter {
         store.changeLock(context, ref, change, ObjectLock.Bypass.NONE);
     }
 
-    private static void acquirePermit(Semaphore permits) {
+    static void acquirePermit(Semaphore permits) {
         try (var _ = Work.waitFor(Wait.QUEUE)) {
             permits.acquireUninterruptibly();
         }
@@ -184,15 +186,15 @@ public final class BucketWriter {
     public final class Write implements AutoCloseable {
         private final long size;
         private final long localBytes;
+        private final Optional<LargeWrites.Permit> largePermit;
         private boolean admitted;
         private RequestContext putContext = context;
 
         private Write(long size, long localBytes) {
             this.localBytes = localBytes;
             this.size = size;
-            if (size > LARGE_OBJECT_BYTES) {
-                acquirePermit(large);
-            } else if (size > PREPAID_BYTES) {
+            largePermit = size > LARGE_OBJECT_BYTES ? Optional.of(large.acquire()) : Optional.empty();
+            if (largePermit.isEmpty() && size > PREPAID_BYTES) {
                 acquirePermit(streams);
             }
         }
@@ -219,11 +221,28 @@ public final class BucketWriter {
         void putRemote(PutRequest request, SourceHistory history, ObjectSource source, DirectObject.Content again,
                 DirectObject target) throws ObjectStoreException, IOException {
             try (var _ = Work.waitFor(Wait.LINE)) {
-                imports.importRemote(context, request, history, throttled(source), again, target);
+                imports.importRemote(context, request, history, throttled(source), again, afterFirstRead(target));
             } catch (IOException e) {
                 throttle.throwIfStopped();
                 throw e;
             }
+        }
+
+        /** Returns a view of the target that passes this write's place on when the upload begins. */
+        private DirectObject afterFirstRead(DirectObject target) {
+            return new DirectObject() {
+                @Override
+                public DirectPack.Uploaded upload(ObjectKey key, VersionId version, List<Extent> metachunks,
+                        Content content) throws ObjectStoreException, IOException {
+                    largePermit.ifPresent(LargeWrites.Permit::beginUpload);
+                    return target.upload(key, version, metachunks, content);
+                }
+
+                @Override
+                public void close() {
+                    target.close();
+                }
+            };
         }
 
         /** Writes the body, and leaves the commit to the batch. */
@@ -271,9 +290,8 @@ public final class BucketWriter {
             if (admitted) {
                 space.finishWrite(localBytes);
             }
-            if (size > LARGE_OBJECT_BYTES) {
-                large.release();
-            } else if (size > PREPAID_BYTES) {
+            largePermit.ifPresent(LargeWrites.Permit::release);
+            if (largePermit.isEmpty() && size > PREPAID_BYTES) {
                 streams.release();
             }
         }

@@ -2,8 +2,10 @@ package io.spillway.transfer.folder;
 
 import java.io.IOException;
 import java.nio.file.FileSystemException;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 
 import io.spillway.transfer.TransferException;
 
@@ -20,6 +22,9 @@ public interface FileTree extends AutoCloseable {
             super(name, null, "another program has it open");
         }
     }
+
+    /** @param attributes what {@link #readAttributes} would have returned at the same time, if it was read */
+    record Stat(FileStatus status, Optional<SortedMap<String, String>> attributes) {}
 
     interface NameVisitor {
         /** Returns whether the listing should continue. */
@@ -42,6 +47,11 @@ public interface FileTree extends AutoCloseable {
     }
 
     FileStatus stat(String name) throws IOException;
+
+    /** Also reads the attributes of a file whose status passes the test, where that saves requests to a server. */
+    default Stat statWithAttributes(String name, Predicate<FileStatus> isWanted) throws IOException {
+        return new Stat(stat(name), Optional.empty());
+    }
 
     /** Returns false also for an entry that cannot be examined. */
     default boolean exists(String name) {

@@ -10,10 +10,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -44,6 +46,7 @@ public final class FolderWalk {
     private final Excludes excludes;
     private final FileTree tree;
     private final int nameBytes;
+    private Optional<BiPredicate<String, FileStatus>> wantsAttributes = Optional.empty();
     /** The remaining steps, in walk order. */
     private final Deque<Step> steps = new ArrayDeque<>();
 
@@ -53,8 +56,17 @@ public final class FolderWalk {
     public sealed interface Entry {
         String name();
 
-        /** A file, a link or a folder. */
-        record Found(String name, FileStatus status, boolean emptyFolder) implements Entry {}
+        /**
+         * A file, a link or a folder.
+         *
+         * @param attributes those that were read together with the status
+         */
+        record Found(String name, FileStatus status, boolean emptyFolder,
+                Optional<SortedMap<String, String>> attributes) implements Entry {
+            public Found(String name, FileStatus status, boolean emptyFolder) {
+                this(name, status, emptyFolder, Optional.empty());
+            }
+        }
 
         record LeftOut(String name, Kind kind, String detail) implements Entry {}
     }
@@ -74,6 +86,11 @@ public final class FolderWalk {
         this.tree = tree;
         this.nameBytes = nameBytes;
         steps.push(new Level("", after, () -> true));
+    }
+
+    /** Names the files whose attributes the caller will need, by a test that several threads call at once. */
+    public void prefetchAttributes(BiPredicate<String, FileStatus> isWanted) {
+        wantsAttributes = Optional.of(isWanted);
     }
 
     public Optional<Entry> next() {
@@ -193,10 +210,13 @@ public final class FolderWalk {
         }
 
         private void examine(BooleanSupplier mayReadName) throws IOException {
-            FileStatus status = tree.stat(name);
+            FileTree.Stat stat = wantsAttributes.isPresent()
+                    ? tree.statWithAttributes(name, file -> wantsAttributes.orElseThrow().test(name, file))
+                    : new FileTree.Stat(tree.stat(name), Optional.empty());
+            FileStatus status = stat.status();
             Entry found = switch (status.type()) {
                 case FileStatus.FOLDER -> enter(status, mayReadName);
-                case FileStatus.FILE, FileStatus.LINK -> new Entry.Found(name, status, false);
+                case FileStatus.FILE, FileStatus.LINK -> new Entry.Found(name, status, false, stat.attributes());
                 default -> new Entry.LeftOut(name, Kind.SPECIAL_FILE, "");
             };
             entry = seen ? Optional.empty() : Optional.of(found);

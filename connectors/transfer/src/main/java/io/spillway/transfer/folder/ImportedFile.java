@@ -134,7 +134,9 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
 
     private FileAttributes readAttributes() throws IOException {
         if (attributes == null) {
-            attributes = FileAttributes.of(entry.status(), job.tree.readAttributes(name(), entry.status()), key);
+            attributes = FileAttributes.of(entry.status(), entry.attributes().isPresent()
+                    ? entry.attributes().get()
+                    : job.tree.readAttributes(name(), entry.status()), key);
         }
         return attributes;
     }

@@ -86,7 +86,9 @@ final class StreamedBody implements DirectObject.Content {
 
     List<DirectObject.Extent> extents() {
         return IntStream.range(0, checksums.size())
-                .mapToObj(index -> new DirectObject.Extent(lengthOf(index), blocksOf(index).digest())).toList();
+                .mapToObj(index -> new DirectObject.Extent(lengthOf(index),
+                        checksums.get(index).asReadOnlyBuffer().clear().asIntBuffer(), blocksOf(index).digest()))
+                .toList();
     }
 
     Metachunk locate(int index, DirectPack.Uploaded pack) {

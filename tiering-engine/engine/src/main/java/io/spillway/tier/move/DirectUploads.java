@@ -118,7 +118,7 @@ public record DirectUploads(MovePipeline pipeline, CopyVerifier verifier, Import
                     .toList());
             return deliver(version, 1,
                     attempt -> new StreamedUpload(pipeline.uploader(), pipeline.scratch(), target, content)
-                            .run(bucket.ref(), attempt, layout));
+                            .run(bucket.ref(), attempt, layout, metachunks.stream().map(Extent::blockCrcs).toList()));
         }
 
         DirectPack.Uploaded deliver(VersionId first, int objects, Sender sender)

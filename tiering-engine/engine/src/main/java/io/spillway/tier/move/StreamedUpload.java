@@ -2,6 +2,7 @@ package io.spillway.tier.move;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.IntBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -19,6 +20,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.TransitionState.Attempt;
 import io.spillway.line.BulkInput;
 import io.spillway.line.pace.Backoff;
+import io.spillway.tier.pack.Pack;
 import io.spillway.tier.pack.PackContent;
 import io.spillway.tier.pack.PackLayout;
 import io.spillway.tier.targets.Target;
@@ -45,7 +47,8 @@ final class StreamedUpload {
         this.source = source;
     }
 
-    Uploader.UploadedPack run(ContainerRef bucket, Attempt attempt, PackLayout uncompressed)
+    /** @param blockCrcs those of each metachunk, from the source's first read */
+    Uploader.UploadedPack run(ContainerRef bucket, Attempt attempt, PackLayout uncompressed, List<IntBuffer> blockCrcs)
             throws ObjectStoreException, CloudException, IOException {
         CloudKey key = target.cloudKey(attempt.remoteKey());
         Optional<CompressedVersion> compressed = target.compression().isOn()
@@ -54,8 +57,9 @@ final class StreamedUpload {
         try (Spool spool = compressed.map(CompressedVersion::bytes).orElse(null)) {
             PackLayout layout = compressed.map(CompressedVersion::layout).orElse(uncompressed);
             PackContent content = spool == null ? source::open : spool;
-            CloudSource bytes = target.asStored(key,
-                    Target.plaintextPack(key, layout, uploader.throttle(offset -> watch(content, offset))));
+            Pack pack = Target.plaintextPack(key, layout, uploader.throttle(offset -> watch(content, offset)));
+            pack.expectBlockCrcs(blockCrcs);
+            CloudSource bytes = target.asStored(key, pack);
             if (bytes.length() > target.store().capabilities().maxObjectBytes()) {
                 throw new DirectObject.TooLargeException("target " + target.name() + " takes no object of this size");
             }

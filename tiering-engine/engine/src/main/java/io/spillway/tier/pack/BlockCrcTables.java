@@ -5,6 +5,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.IntBuffer;
 import java.util.BitSet;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -50,6 +51,14 @@ final class BlockCrcTables {
             entries[index] = entry;
         }
         return entry;
+    }
+
+    /** Records an entry's CRCs as if its blocks had been streamed, unless its table is precomputed. */
+    synchronized void expect(int index, IntBuffer crcs) throws PackContentException {
+        Entry entry = entry(index);
+        for (int block = 0; block < entry.crcs.length; block++) {
+            recordBlockCrc(index, block, crcs.get(block));
+        }
     }
 
     private synchronized void recordBlockCrc(int index, int block, int crc) throws PackContentException {

@@ -2,6 +2,7 @@ package io.spillway.tier.pack;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.IntBuffer;
 import java.util.List;
 import java.util.Optional;
 
@@ -53,6 +54,16 @@ public final class Pack implements CloudSource {
     /** Reads one uncompressed metachunk, and throws {@link PackContentException} unless it matches its identity. */
     public static void verify(PackIdentity identity, PackContent content) throws IOException {
         byte[] _ = BlockCrcTables.read(identity, content, 0);
+    }
+
+    /**
+     * Gives the block checksums of each metachunk in advance. Otherwise, the part of an upload that holds a metachunk's
+     * table reads all those blocks itself that the concurrent parts before it have not sent yet.
+     */
+    public void expectBlockCrcs(List<IntBuffer> crcs) throws PackContentException {
+        for (int index = 0; index < crcs.size(); index++) {
+            tables.expect(index, crcs.get(index));
+        }
     }
 
     public PackLayout layout() {

@@ -3,8 +3,11 @@ package io.spillway.tier.pack;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.IntBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.zip.CRC32C;
 
 import io.spillway.cloud.api.CloudSource.BytesSource;
 import org.junit.jupiter.api.Test;
@@ -93,6 +96,35 @@ class PackTest {
         }
         assertThat(opened.get()).as("no part is read for a table that its predecessors have told")
                 .isLessThanOrEqualTo(parts);
+    }
+
+    @Test
+    void aPartAheadOfItsPredecessorsReadsNothingForATableOfExpectedCrcs() throws IOException {
+        byte[] content = PackSamples.content(7, 2 * BLOCK + 9);
+        PackLayout layout = PackLayout.of(PackSamples.identities(content, content.length));
+        byte[] expected = PackSamples.bytes(PackSamples.pack(content, content.length));
+        IntBuffer crcs = IntBuffer.allocate(3);
+        for (int at = 0; at < content.length; at += BLOCK) {
+            var crc = new CRC32C();
+            crc.update(content, at, Math.min(BLOCK, content.length - at));
+            crcs.put((int) crc.getValue());
+        }
+        AtomicInteger opened = new AtomicInteger();
+        Pack pack = Pack.verifiedOnRead(layout, offset -> {
+            opened.incrementAndGet();
+            return PackSamples.at(content).open(offset);
+        });
+        pack.expectBlockCrcs(List.of(crcs));
+
+        int table = (int) layout.entries().getFirst().tableOffset();
+        try (InputStream in = pack.open(table)) {
+            assertThat(in.readAllBytes()).isEqualTo(Arrays.copyOfRange(expected, table, expected.length));
+        }
+        assertThat(opened).hasValue(0);
+        assertThat(PackSamples.bytes(pack)).isEqualTo(expected);
+
+        content[BLOCK + 250] ^= 1;
+        assertThatThrownBy(() -> PackSamples.bytes(pack)).isInstanceOf(PackContentException.class);
     }
 
     @Test

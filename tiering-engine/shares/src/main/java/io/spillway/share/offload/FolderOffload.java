@@ -213,6 +213,10 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
             this.rules = selection.rules(FolderOffload.this::loadRules);
             this.walk = copier.walk(after, excludes);
             this.copying = copying;
+            if (!copying) {
+                // The copy reads the attributes from the file that it has open.
+                walk.prefetchAttributes((name, file) -> rules.moveOf(name, file).isPresent());
+            }
             for (String parent : parentsOf(after, "")) {
                 if (findObject(parent).isEmpty()) {
                     break;
@@ -252,7 +256,7 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
                     selection.remember(name, file);
                 }
                 addParents(name);
-                ready.add(copier.itemOf(new Entry.Found(name, file, false), move));
+                ready.add(copier.itemOf(new Entry.Found(name, file, false, found.attributes()), move));
             } else if (!copying) {
                 ready.add(new Staying(name, effect.filter(Effect::expires).isPresent() ? Count.EXPIRING : Count.NOT_DUE,
                         file.size()));

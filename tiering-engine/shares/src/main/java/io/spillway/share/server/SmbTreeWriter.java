@@ -9,6 +9,7 @@ import java.time.InstantSource;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.Stream;
@@ -29,12 +30,14 @@ import io.spillway.transfer.export.TreeWriter;
 import io.spillway.transfer.folder.FileAttributes;
 import io.spillway.transfer.folder.FileMetadata;
 import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.FileTree;
 
 /** Writes files to an SMB server, with their owners, ACLs, streams, times and flags. */
 final class SmbTreeWriter implements TreeWriter {
     /** A worker writes a batch's files one after the other, and each takes about 20 round trips. */
     private static final int BATCH_FILES = 32;
-    private static final int BLOCK_BYTES = 512 << 10;
+    /** smbj rounds its buffers up to a power of two, so a block leaves room for the headers of its request. */
+    private static final int BLOCK_BYTES = 448 << 10;
 
     private final SmbTree share;
     private final FolderObjects folderObjects;
@@ -157,9 +160,21 @@ final class SmbTreeWriter implements TreeWriter {
         return existing.isPresent();
     }
 
+    /** Reads the next block, and returns false if the content has ended before it. */
+    private static boolean fill(ByteBuffer block, ObjectContent content) throws IOException, ObjectStoreException {
+        block.clear();
+        boolean more = true;
+        while (more && block.hasRemaining()) {
+            more = content.read(block) >= 0;
+        }
+        return block.position() > 0;
+    }
+
     private final class RemoteEntry implements Entry {
         private final String name;
         private final ObjectStat version;
+        /** What {@link #find} saw last. */
+        private Optional<FileTree.Stat> found = Optional.empty();
 
         RemoteEntry(String name, ObjectStat version) {
             this.name = name;
@@ -182,7 +197,12 @@ final class SmbTreeWriter implements TreeWriter {
 
         @Override
         public Optional<FileStatus> find() throws IOException {
-            return findStatus(name);
+            try {
+                found = Optional.of(share.statWithAttributes(name, _ -> true));
+            } catch (NoSuchFileException _) {
+                found = Optional.empty();
+            }
+            return found.map(FileTree.Stat::status);
         }
 
         @Override
@@ -202,7 +222,7 @@ final class SmbTreeWriter implements TreeWriter {
             }
             ByteBuffer block = ByteBuffer.allocate(Math.clamp(version.size(), 1, BLOCK_BYTES));
             try (SmbWriter.Draft draft = share.writer().begin(name)) {
-                while (content.read(block.clear()) >= 0) {
+                while (fill(block, content)) {
                     throttle.throttleAndCount(block.position());
                     draft.append(block.array(), block.position());
                 }
@@ -226,7 +246,10 @@ final class SmbTreeWriter implements TreeWriter {
         @Override
         public Map<Kind, String> findOmissions(FileStatus file) throws IOException {
             Map<Kind, String> omissions = new EnumMap<>(Kind.class);
-            for (Loss loss : SmbAttributes.findLosses(attributesOf(version), share.readAttributes(name, file))) {
+            Optional<SortedMap<String, String>> known = found.filter(stat -> stat.status().equals(file))
+                    .flatMap(FileTree.Stat::attributes);
+            for (Loss loss : SmbAttributes.findLosses(attributesOf(version),
+                    known.isPresent() ? known.get() : share.readAttributes(name, file))) {
                 omissions.merge(switch (loss) {
                     case OWNER -> Kind.OWNER_NOT_SET;
                     case ACL -> Kind.ACL;

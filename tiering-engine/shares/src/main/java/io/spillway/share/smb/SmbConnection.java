@@ -1,6 +1,10 @@
 package io.spillway.share.smb;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.nio.file.AccessDeniedException;
@@ -13,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -21,15 +26,10 @@ import com.hierynomus.mserref.NtStatus;
 import com.hierynomus.mssmb2.SMB2Dialect;
 import com.hierynomus.mssmb2.SMB2Packet;
 import com.hierynomus.mssmb2.SMB2ShareFlags;
-import com.hierynomus.mssmb2.SMB3EncryptionCipher;
 import com.hierynomus.mssmb2.SMBApiException;
 import com.hierynomus.mssmb2.messages.SMB2TreeConnectRequest;
 import com.hierynomus.mssmb2.messages.SMB2TreeConnectResponse;
 import com.hierynomus.protocol.commons.socket.ProxySocketFactory;
-import com.hierynomus.security.AEADBlockCipher;
-import com.hierynomus.security.SecurityException;
-import com.hierynomus.security.bc.BCSecurityProvider;
-import com.hierynomus.security.jce.JceSecurityProvider;
 import com.hierynomus.smbj.SMBClient;
 import com.hierynomus.smbj.SmbConfig;
 import com.hierynomus.smbj.auth.AuthenticationContext;
@@ -54,6 +54,8 @@ final class SmbConnection implements AutoCloseable {
     private static final int MAX_BLOCK_BYTES = 512 << 10;
     /** This bounds the buffers, and needs half of the 512 credits for which smbj asks the server. */
     private static final int MAX_REQUESTS = 32;
+    /** These take another quarter of the credits. */
+    private static final int MAX_REQUESTS_AHEAD = 16;
     private static final long STATUS_INVALID_INFO_CLASS = 0xC0000003L;
     private static final long STATUS_INVALID_DEVICE_REQUEST = 0xC0000010L;
     private static final long STATUS_INVALID_OWNER = 0xC000005AL;
@@ -64,6 +66,7 @@ final class SmbConnection implements AutoCloseable {
     private final Session session;
     private final long treeId;
     private final Semaphore requests = new Semaphore(MAX_REQUESTS);
+    private final Semaphore requestsAhead = new Semaphore(MAX_REQUESTS_AHEAD);
     private final SmbPath sharePath;
     private volatile @Nullable Boolean hidesUnreadable;
     private volatile @Nullable String failure;
@@ -86,31 +89,23 @@ final class SmbConnection implements AutoCloseable {
         SMB2Packet build(SMB2Dialect dialect, long sessionId, long treeId);
     }
 
-    /** The JDK's AES-GCM uses the processor's instructions. The JDK lacks the other algorithms of SMB. */
-    private static final class Ciphers extends BCSecurityProvider {
-        /** smbj asks for a cipher for each message, and creating one costs more than a small message's encryption. */
-        private static final ThreadLocal<AEADBlockCipher> GCM = ThreadLocal.withInitial(() -> {
-            try {
-                return new JceSecurityProvider()
-                        .getAEADBlockCipher(SMB3EncryptionCipher.AES_128_GCM.getAlgorithmName());
-            } catch (SecurityException e) {
-                throw new IllegalStateException("the JDK lacks AES-GCM", e);
-            }
-        });
-
-        @Override
-        public AEADBlockCipher getAEADBlockCipher(String name) {
-            return name.equals(SMB3EncryptionCipher.AES_128_GCM.getAlgorithmName())
-                    ? GCM.get()
-                    : super.getAEADBlockCipher(name);
-        }
+    /** The answer to a request that was sent ahead. It must be awaited exactly once. */
+    interface Answer<T> {
+        T await() throws IOException;
     }
 
-    /** Nagle's algorithm would hold each request until the server has acknowledged the one before. */
-    private static final class NoDelaySockets extends ProxySocketFactory {
+    private static final class Sockets extends ProxySocketFactory {
         @Override
         public Socket createSocket(String host, int port) throws IOException {
-            Socket socket = super.createSocket(host, port);
+            Socket socket = new Socket(Proxy.NO_PROXY) {
+                /** smbj makes two reads for each answer. It takes this stream once to read it, and once to close it. */
+                @Override
+                public InputStream getInputStream() throws IOException {
+                    return new BufferedInputStream(super.getInputStream());
+                }
+            };
+            socket.connect(new InetSocketAddress(host, port), DEFAULT_CONNECT_TIMEOUT);
+            // Nagle's algorithm would hold each request until the server has acknowledged the one before.
             socket.setTcpNoDelay(true);
             return socket;
         }
@@ -119,8 +114,8 @@ final class SmbConnection implements AutoCloseable {
     SmbConnection(SmbAddress address, SmbCredentials credentials) throws IOException {
         sharePath = new SmbPath(address.server(), address.share());
         SmbConfig config = SmbConfig.builder().withSigningRequired(true).withEncryptData(true)
-                .withSecurityProvider(new Ciphers()).withAuthenticators(List.of(new NtlmAuthenticator.Factory()))
-                .withSocketFactory(new NoDelaySockets()).withTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).build();
+                .withSecurityProvider(new SmbCiphers()).withAuthenticators(List.of(new NtlmAuthenticator.Factory()))
+                .withSocketFactory(new Sockets()).withTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).build();
         try {
             connection = new SMBClient(config).connect(address.server(), address.port());
         } catch (IOException | SMBRuntimeException e) {
@@ -195,7 +190,42 @@ final class SmbConnection implements AutoCloseable {
 
     /** Sends a request about a file. Returns empty if the server answers with one of the codes that mean "no more". */
     Optional<SMB2Packet> callUntil(Set<Long> endCodes, String file, Request request) throws IOException {
-        SMB2Packet response = exchange(request);
+        requests.acquireUninterruptibly();
+        try {
+            return await(send(request), endCodes, file);
+        } finally {
+            requests.release();
+        }
+    }
+
+    /** Starts a {@link #callUntil} without waiting. Returns empty, and sends nothing, if too many are under way. */
+    Optional<Answer<Optional<SMB2Packet>>> sendAhead(Set<Long> endCodes, String file, Request request)
+            throws IOException {
+        if (!requestsAhead.tryAcquire()) {
+            return Optional.empty();
+        }
+        // A failure to send ends the session, so its permit is not missed.
+        Future<SMB2Packet> response = send(request);
+        return Optional.of(() -> {
+            try {
+                return await(response, endCodes, file);
+            } finally {
+                requestsAhead.release();
+            }
+        });
+    }
+
+    private Future<SMB2Packet> send(Request request) throws IOException {
+        try {
+            return session.send(
+                    request.build(connection.getNegotiatedProtocol().getDialect(), session.getSessionId(), treeId));
+        } catch (IOException | SMBRuntimeException e) {
+            throw fail(describe(e));
+        }
+    }
+
+    private Optional<SMB2Packet> await(Future<SMB2Packet> pending, Set<Long> endCodes, String file) throws IOException {
+        SMB2Packet response = receive(pending);
         long status = response.getHeader().getStatusCode();
         if (status == NtStatus.STATUS_SUCCESS.getValue()) {
             return Optional.of(response);
@@ -206,20 +236,14 @@ final class SmbConnection implements AutoCloseable {
         throw SESSION_FAILURES.contains(NtStatus.valueOf(status)) ? fail(nameOf(status)) : translate(status, file);
     }
 
-    private SMB2Packet exchange(Request request) throws IOException {
-        requests.acquireUninterruptibly();
+    private SMB2Packet receive(Future<SMB2Packet> response) throws IOException {
         try {
-            return session
-                    .send(request.build(connection.getNegotiatedProtocol().getDialect(), session.getSessionId(),
-                            treeId))
-                    .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        } catch (IOException | ExecutionException | TimeoutException | SMBRuntimeException e) {
+            return response.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException | SMBRuntimeException e) {
             throw fail(describe(e));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw fail("the job was stopped");
-        } finally {
-            requests.release();
         }
     }
 

@@ -45,6 +45,7 @@ import com.hierynomus.mssmb2.messages.SMB2WriteRequest;
 import com.hierynomus.mssmb2.messages.SMB2WriteResponse;
 import com.hierynomus.smbj.common.SmbPath;
 import com.hierynomus.smbj.io.ArrayByteChunkProvider;
+import io.spillway.share.smb.SmbConnection.Answer;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.SecurityDescriptor;
@@ -198,11 +199,22 @@ final class SmbHandle implements Closeable {
 
     /** Reads up to this many bytes. It returns none only at the end of the file. */
     byte[] read(long offset, long length) throws IOException {
-        return connection
-                .callUntil(END_OF_FILE, path,
-                        (dialect, session, tree) -> new SMB2ReadRequest(dialect, id, session, tree, offset,
-                                (int) Math.min(length, connection.blockBytes())))
-                .map(response -> ((SMB2ReadResponse) response).getData()).orElse(new byte[0]);
+        return dataOf(connection.callUntil(END_OF_FILE, path, newRead(offset, length)));
+    }
+
+    /** Starts a {@link #read}, unless the connection has too many requests ahead. */
+    Optional<Answer<byte[]>> readAhead(long offset, long length) throws IOException {
+        return connection.sendAhead(END_OF_FILE, path, newRead(offset, length))
+                .map(answer -> () -> dataOf(answer.await()));
+    }
+
+    private SmbConnection.Request newRead(long offset, long length) {
+        return (dialect, session, tree) -> new SMB2ReadRequest(dialect, id, session, tree, offset,
+                (int) Math.min(length, connection.blockBytes()));
+    }
+
+    private static byte[] dataOf(Optional<SMB2Packet> response) {
+        return response.map(read -> ((SMB2ReadResponse) read).getData()).orElse(new byte[0]);
     }
 
     /** Reads from the start of the file up to its end, or up to the limit. */

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,12 +31,15 @@ import io.spillway.transfer.folder.TopFolder;
 /** A folder on an SMB server, reached through one connection. Once that fails, the tree stays unreachable. */
 public final class SmbTree implements FileTree {
     private static final Set<AccessMask> EXAMINE = Set.of(AccessMask.FILE_READ_ATTRIBUTES);
-    private static final Set<AccessMask> READ_ATTRIBUTES = with(EXAMINE, AccessMask.READ_CONTROL,
-            AccessMask.FILE_READ_EA);
+    /** Any further access would break the leases of other clients (MS-FSA, section 2.1.4.12). */
+    private static final Set<AccessMask> READ_ACL = with(EXAMINE, AccessMask.READ_CONTROL);
+    private static final Set<AccessMask> READ_ATTRIBUTES = with(READ_ACL, AccessMask.FILE_READ_EA);
     private static final Set<AccessMask> READ = with(READ_ATTRIBUTES, AccessMask.FILE_READ_DATA);
     /** Samba updates a file's times long after a write, so only the absence of writers shows that a read is whole. */
     private static final Set<SMB2ShareAccess> NO_WRITERS = Set.of(SMB2ShareAccess.FILE_SHARE_READ,
             SMB2ShareAccess.FILE_SHARE_DELETE);
+    /** A walk holds the attributes of thousands of files, so larger ones are read again when they are needed. */
+    private static final int MAX_PREFETCHED_CHARS = 2048;
 
     private final SmbAddress address;
     private final SmbConnection connection;
@@ -180,6 +185,37 @@ public final class SmbTree implements FileTree {
         return new Examined(details.toStatus(), details.allocatedBytes());
     }
 
+    @Override
+    public Stat statWithAttributes(String name, Predicate<FileStatus> isWanted) throws IOException {
+        Opened opened;
+        try {
+            opened = open(name, READ_ACL, SMB2ShareAccess.ALL);
+        } catch (NoSuchFileException e) {
+            throw e;
+        } catch (FileSystemException _) {
+            // The status alone needs less access.
+            return new Stat(stat(name), Optional.empty());
+        }
+        try (opened) {
+            FileStatus status = (isHiddenLink(opened.handle.path()) ? opened.details.asLink() : opened.details)
+                    .toStatus();
+            return new Stat(status,
+                    status.type() == FileStatus.FILE && !opened.details.hasExtendedAttributes() && isWanted.test(status)
+                            ? prefetchAttributes(opened)
+                            : Optional.empty());
+        }
+    }
+
+    private Optional<SortedMap<String, String>> prefetchAttributes(Opened file) {
+        try {
+            return Optional.of(SmbAttributes.read(connection, file.handle, file.details))
+                    .filter(all -> all.values().stream().mapToInt(String::length).sum() <= MAX_PREFETCHED_CHARS);
+        } catch (IOException _) {
+            // The caller reads them again, and reports the cause.
+            return Optional.empty();
+        }
+    }
+
     /**
      * Samba shows a symbolic link as its target. But it refuses the path {@code NAME\.} unless NAME is a link, and then
      * reveals where the link leads.
@@ -262,31 +298,28 @@ public final class SmbTree implements FileTree {
     private final class Content extends SourceFile {
         private final String identity;
         private final Opened opened;
-        private final long size;
         private final long accessedBefore;
         private ByteBuffer block = ByteBuffer.allocate(0);
-        /** The offset of the next block. */
-        private long offset;
+        private final SmbBlocks blocks;
         private boolean closed;
 
         Content(String identity, Opened opened, long size, long accessedBefore) {
             super(size);
             this.identity = identity;
             this.opened = opened;
-            this.size = size;
+            this.blocks = new SmbBlocks(connection, opened.handle, size);
             this.accessedBefore = accessedBefore;
         }
 
         @Override
         public int read(ByteBuffer target) throws IOException {
             if (!block.hasRemaining()) {
-                if (offset >= size) {
+                if (!blocks.hasNext()) {
                     return -1;
                 }
-                block = ByteBuffer.wrap(opened.handle.read(offset, size - offset));
-                offset += block.remaining();
+                block = ByteBuffer.wrap(blocks.next());
                 // Programs on the server itself, and its NFS clients, ignore the sharing mode.
-                if (!block.hasRemaining() || (offset >= size
+                if (!block.hasRemaining() || (!blocks.hasNext()
                         && !opened.details.toStatus().isUnchanged(opened.handle.readDetails().toStatus()))) {
                     throw new SourceFile.Changed();
                 }
@@ -296,7 +329,7 @@ public final class SmbTree implements FileTree {
 
         @Override
         protected void skipTo(long position) {
-            offset = position;
+            blocks.skipTo(position);
         }
 
         @Override
@@ -311,7 +344,9 @@ public final class SmbTree implements FileTree {
             }
             closed = true;
             try (opened) {
-                if (offset > 0) {
+                // A read that the server answered later would move the access time again.
+                blocks.discardReadAhead();
+                if (blocks.hasStarted()) {
                     opened.handle.setTimesAndFlags(0, accessedBefore, 0, opened.details.changed(), 0);
                 }
             } catch (AccessDeniedException _) {

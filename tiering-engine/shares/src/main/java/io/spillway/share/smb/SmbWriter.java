@@ -29,6 +29,9 @@ import io.spillway.transfer.folder.SecurityDescriptor;
 import io.spillway.transfer.folder.SourceFile;
 import org.jspecify.annotations.Nullable;
 
+import static com.hierynomus.mssmb2.SMB2CreateOptions.FILE_DIRECTORY_FILE;
+import static com.hierynomus.mssmb2.SMB2CreateOptions.FILE_NON_DIRECTORY_FILE;
+
 /** Changes the files of an {@link SmbTree}. No method replaces an existing file. Thread-safe. */
 public final class SmbWriter {
     private static final Set<SMB2ShareAccess> EXCLUSIVE = Set.of();
@@ -96,7 +99,7 @@ public final class SmbWriter {
     /** Creates a folder that inherits its ACL. */
     public void createFolder(String name) throws IOException {
         tree.open(name, Set.of(AccessMask.FILE_READ_ATTRIBUTES), SMB2ShareAccess.ALL, SMB2CreateDisposition.FILE_CREATE,
-                SMB2CreateOptions.FILE_DIRECTORY_FILE).close();
+                FILE_DIRECTORY_FILE).close();
     }
 
     /** Creates a folder if it is missing, and returns whether it belongs to this account and admits no other user. */
@@ -173,8 +176,7 @@ public final class SmbWriter {
 
     /** Creates an empty file that belongs to this owner, and admits nobody else. */
     public void createPrivateFile(String name, String owner) throws IOException {
-        try (Draft draft = new Draft(name, temporaryName(name, UUID.randomUUID()),
-                SMB2CreateOptions.FILE_NON_DIRECTORY_FILE)) {
+        try (Draft draft = new Draft(name, temporaryName(name, UUID.randomUUID()), FILE_NON_DIRECTORY_FILE)) {
             // A share may give each new file the owner of its folder.
             if (!draft.handle.readSecurity().owner().equals(owner)) {
                 draft.handle.setSecurity(SecurityDescriptor.privateFileOf(owner).ownedBy(owner));
@@ -287,8 +289,7 @@ public final class SmbWriter {
 
     /** Gives a file of its own in this folder the attributes, and returns what the server has not kept. */
     public Set<Loss> probe(String folder, Map<String, String> attributes) throws IOException {
-        try (Draft draft = new Draft(folder, temporaryName(folder + "/", UUID.randomUUID()),
-                SMB2CreateOptions.FILE_NON_DIRECTORY_FILE)) {
+        try (Draft draft = new Draft(folder, temporaryName(folder + "/", UUID.randomUUID()), FILE_NON_DIRECTORY_FILE)) {
             draft.restore(attributes, OLD_TIME, OLD_TIME);
             SmbHandle.Details details = draft.handle.readDetails();
             Set<Loss> lost = SmbAttributes.findLosses(attributes,
@@ -334,9 +335,14 @@ public final class SmbWriter {
     public Draft begin(String name) throws IOException {
         String plain = name.endsWith("/") ? name.substring(0, name.length() - 1) : name;
         String temporary = temporaryName(plain, UUID.nameUUIDFromBytes(plain.getBytes(StandardCharsets.UTF_8)));
-        delete(temporary);
-        return new Draft(plain, temporary,
-                name.endsWith("/") ? SMB2CreateOptions.FILE_DIRECTORY_FILE : SMB2CreateOptions.FILE_NON_DIRECTORY_FILE);
+        SMB2CreateOptions type = name.endsWith("/") ? FILE_DIRECTORY_FILE : FILE_NON_DIRECTORY_FILE;
+        try {
+            return new Draft(plain, temporary, type);
+        } catch (FileSystemException _) {
+            // A leftover of the other type causes no plain collision. Any other cause fails again.
+            delete(temporary);
+            return new Draft(plain, temporary, type);
+        }
     }
 
     /** A new entry that is private, and has a temporary name, until it is complete. Closing it earlier deletes it. */
@@ -351,7 +357,7 @@ public final class SmbWriter {
             handle = tree.open(temporary, CREATE, EXCLUSIVE, SMB2CreateDisposition.FILE_CREATE, type).handle();
             try {
                 String owner = handle.readSecurity().owner();
-                handle.setSecurity(type == SMB2CreateOptions.FILE_DIRECTORY_FILE
+                handle.setSecurity(type == FILE_DIRECTORY_FILE
                         ? SecurityDescriptor.privateFolderOf(owner)
                         : SecurityDescriptor.privateFileOf(owner));
             } catch (IOException e) {

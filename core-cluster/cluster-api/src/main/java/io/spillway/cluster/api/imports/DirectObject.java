@@ -2,6 +2,7 @@ package io.spillway.cluster.api.imports;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.IntBuffer;
 import java.util.List;
 
 import io.spillway.cluster.api.name.ObjectKey;
@@ -22,8 +23,13 @@ public interface DirectObject extends AutoCloseable {
     @Override
     void close();
 
-    /** @param blocksDigest the SHA-256 of a metachunk's block checksums, in hex */
-    record Extent(long length, String blocksDigest) {}
+    /**
+     * One metachunk.
+     *
+     * @param blockCrcs the CRC-32C of each block of 256 KiB
+     * @param blocksDigest the SHA-256 of those checksums, in hex
+     */
+    record Extent(long length, IntBuffer blockCrcs, String blocksDigest) {}
 
     /** Bytes that several threads may read repeatedly, each from an offset to the end. */
     interface Content {
