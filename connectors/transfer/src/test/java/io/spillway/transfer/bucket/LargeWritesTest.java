@@ -12,7 +12,7 @@ class LargeWritesTest {
     private static Thread startBlocked(Runnable step) {
         Thread thread = Thread.ofPlatform().daemon().start(step);
         while (thread.isAlive() && thread.getState() != Thread.State.WAITING) {
-            Thread.yield();
+            Thread.onSpinWait();
         }
         assertThat(thread.isAlive()).as("it waits for a permit").isTrue();
         return thread;
