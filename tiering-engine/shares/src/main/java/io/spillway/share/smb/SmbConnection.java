@@ -98,7 +98,7 @@ final class SmbConnection implements AutoCloseable {
         @Override
         public Socket createSocket(String host, int port) throws IOException {
             Socket socket = new Socket(Proxy.NO_PROXY) {
-                /** smbj makes two reads for each answer. It takes this stream once to read it, and once to close it. */
+                // smbj makes two reads for each answer. It takes this stream once to read it, and once to close it.
                 @Override
                 public InputStream getInputStream() throws IOException {
                     return new BufferedInputStream(super.getInputStream());
