@@ -183,6 +183,10 @@ def website(bucket: str) -> None:
     publish(bucket, "s3:GetObject", "*.html")
     etag = expect(visit("/?utm=1&versionId=2"), 200, "index.html")["etag"]
     expect(visit("/", **{"If-None-Match": etag}), 304)
+    expect(visit("/", **{"If-None-Match": "W/" + etag}), 304)
+    expect(visit("/", Range="bytes=0-1", **{"If-Range": etag}), 206)
+    expect(visit("/", Range="bytes=0-1", **{"If-Range": '"older"'}), 200, "index.html")
+    expect(visit("/moved.html", **{"If-None-Match": "*"}), 301)
     expect(visit("/", "HEAD"), 200)
     expect(visit("/index.html", "DELETE"), 405)
     expect(visit("/docs/"), 200, "docs/index.html")

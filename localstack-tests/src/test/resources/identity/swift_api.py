@@ -104,7 +104,19 @@ def objects():
     assert expect(200, root, "GET", "photos?reverse=on&limit=2").text == "whose\nc\n"
     assert '<subdir name="a/">' in expect(200, root, "GET", "photos?format=xml&delimiter=/").text
     assert "bytes 8-9/10\r\n\r\n89\r\n" in expect(206, root, "GET", "photos/c", {"Range": "bytes=0-1,-2"}).text
-    expect(304, root, "GET", "photos/c", {"If-None-Match": hashlib.md5(b"0123456789").hexdigest()})
+    etag = hashlib.md5(b"0123456789").hexdigest()
+    past = {"If-Unmodified-Since": "Sun Nov  6 08:49:37 1994"}
+    for tag in etag, f'W/"{etag}"':
+        expect(304, root, "GET", "photos/c", {"If-None-Match": tag})
+    expect(200, root, "GET", "photos/c", {"If-Match": etag} | past)
+    expect(200, root, "GET", "photos/c", {"Range": "bytes=0-1", "If-Range": "*"})
+    for method, query in ("PUT", ""), ("POST", ""), ("DELETE", ""), ("DELETE", "?multipart-manifest=delete"):
+        for stale in {"If-Match": "older"}, past:
+            expect(412, root, method, "photos/c" + query, stale)
+    expect(412, root, "PUT", "photos/d", {"If-Match": "*"})
+    expect(201, root, "PUT", "photos/d", {"X-Copy-From": "photos/c", "If-Match": etag})
+    replaced = expect(201, root, "PUT", "photos/d", {"If-Match": etag}, b"new").headers["ETag"]
+    expect(204, root, "DELETE", "photos/d", {"If-Match": replaced})
     expect(422, root, "PUT", "photos/c", {"ETag": "0" * 32}, b"x")
     expect(400, root, "PUT", "photos/link", {"X-Symlink-Target": "photos/c"})
     report = expect(200, root, "POST", "?bulk-delete&format=json", {}, "photos/c\nphotos/none\nphotos").json()

@@ -27,6 +27,8 @@ class ResponseDetailsTest extends OnTieredNode {
                 RequestBody.fromString("abcde")).eTag();
 
         assertThat(send(get("if-none-match", etag)).headers()).containsEntry("cache-control", "max-age=9");
+        assertThat(send(get("if-none-match", "W/" + etag)).status()).isEqualTo(304);
+        assertThat(send(get("if-match", "W/" + etag)).status()).isEqualTo(412);
         assertThat(send(get("if-match", etag)).headers()).containsEntry("content-encoding", "br, zstd");
         assertThat(send(get("range", "bytes=0-1,3-4")).body()).isEqualTo("abcde");
         assertThat(send(get("range", "bytes=3-").header("if-range", etag)).body()).isEqualTo("de");

@@ -226,7 +226,7 @@ public final class SwiftService implements Frontend {
             case "DELETE object" -> new Route(S3Operation.DELETE_OBJECT,
                     call -> call.parameter("multipart-manifest").equals("delete")
                             ? deletes.deleteWithSegments(call)
-                            : writes.delete(call, path));
+                            : writes.delete(call));
             default -> throw new SwiftException(405, request + " is not allowed");
         };
     }

@@ -9,6 +9,7 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.util.Date;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 import io.netty.handler.codec.DateFormatter;
 
@@ -17,6 +18,8 @@ public final class HttpDates {
     private static final DateTimeFormatter HEADER = DateTimeFormatter
             .ofPattern("EEE, dd MMM uuuu HH:mm:ss 'GMT'", Locale.US).withZone(ZoneOffset.UTC);
     private static final DateTimeFormatter XML = new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.US);
+
+    private static final Pattern TIME_OF_DAY = Pattern.compile("\\d:\\d\\d:\\d");
 
     private HttpDates() {}
 
@@ -28,10 +31,7 @@ public final class HttpDates {
         return XML.format(instant);
     }
 
-    /**
-     * Parses the date of a conditional header. Returns empty if it is invalid, since HTTP says to ignore the header
-     * then.
-     */
+    /** Parses a date in the format of RFC 1123, or returns empty. */
     public static Optional<Instant> parse(String text) {
         try {
             return Optional.of(ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant());
@@ -40,8 +40,13 @@ public final class HttpDates {
         }
     }
 
-    /** Parses an HTTP date, including the obsolete RFC 850 and asctime formats. */
+    /**
+     * Parses the date of a conditional header, including the obsolete RFC 850 and asctime formats. Returns empty unless
+     * the text is one date, since HTTP says to ignore the header then.
+     */
     public static Optional<Instant> parseAnyFormat(String text) {
-        return Optional.ofNullable(DateFormatter.parseHttpDate(text)).map(Date::toInstant);
+        // Netty ignores a zone offset, and everything after the first date.
+        return parse(text).or(() -> Optional.of(text).filter(_ -> TIME_OF_DAY.matcher(text).results().count() == 1)
+                .map(DateFormatter::parseHttpDate).map(Date::toInstant));
     }
 }

@@ -22,6 +22,7 @@ import io.spillway.gateway.s3.error.StoreErrors;
 import io.spillway.gateway.s3.lock.LockRules;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
+import io.spillway.gateway.s3.request.Preconditions;
 import io.spillway.gateway.s3.request.ResourcePath;
 import io.spillway.gateway.s3.xml.XmlInput;
 import io.spillway.gateway.s3.xml.XmlOutput;
@@ -150,7 +151,7 @@ public final class DeleteObjects {
         while (xml.nextChild()) {
             switch (xml.name()) {
                 case "Key" -> key = Optional.of(truncateOverlongKey(xml.text()));
-                case "ETag" -> etag = Optional.of(ReadConditions.ETagList.unquoteEtag(xml.text()));
+                case "ETag" -> etag = Optional.of(Preconditions.unquote(xml.text()));
                 case "VersionId" -> version = Optional.of(xml.text());
                 case "LastModifiedTime", "Size" -> throw S3Exception
                         .notImplemented("The element " + xml.name() + " of an object to delete");

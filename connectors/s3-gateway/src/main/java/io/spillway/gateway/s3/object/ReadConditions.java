@@ -1,8 +1,6 @@
 package io.spillway.gateway.s3.object;
 
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,10 +9,10 @@ import io.spillway.gateway.s3.date.HttpDates;
 import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.request.Headers;
+import io.spillway.gateway.s3.request.Preconditions;
 
 /**
- * The preconditions of a read or copy source, evaluated in the order of RFC 9110 section 13.2.2. An ETag takes
- * precedence over a date.
+ * The preconditions of a read or copy source, with S3's error responses.
  *
  * @param prefix the prefix of the header names
  * @param notModified the error if the client already has the object
@@ -44,22 +42,18 @@ record ReadConditions(Headers headers, String prefix, S3ErrorCode notModified) {
 
     /** Throws the error response unless the preconditions are met. */
     void require(ObjectStat stat) throws S3Exception {
-        Instant modified = stat.modified().truncatedTo(ChronoUnit.SECONDS);
-        Optional<String> match = header("if-match");
-        if (match.isPresent()
-                ? !new ETagList(match.get()).matches(stat.etag())
-                : parseDateHeader("if-unmodified-since").map(modified::isAfter).orElse(false)) {
+        Preconditions conditions = on(stat);
+        Optional<String> mismatch = conditions.findMismatch();
+        if (mismatch.isPresent()) {
             throw new S3Exception(S3ErrorCode.PRECONDITION_FAILED,
                     "At least one of the pre-conditions you specified did not hold")
-                    .withDetail("Condition", match.isPresent() ? "If-Match" : "If-Unmodified-Since");
+                    .withDetail("Condition", mismatch.get());
         }
-        Optional<String> noneMatch = header("if-none-match");
-        if (noneMatch.isPresent()
-                ? new ETagList(noneMatch.get()).matches(stat.etag())
-                : parseDateHeader("if-modified-since").map(date -> !modified.isAfter(date)).orElse(false)) {
+        Optional<String> known = conditions.findNotModified();
+        if (known.isPresent()) {
             S3Exception unchanged = new S3Exception(notModified,
                     "At least one of the pre-conditions you specified did not hold")
-                    .withDetail("Condition", noneMatch.isPresent() ? "If-None-Match" : "If-Modified-Since")
+                    .withDetail("Condition", known.get())
                     .withHeader("etag", ObjectHeaders.quoteEtag(stat.etag()))
                     .withHeader("last-modified", HttpDates.formatForHeader(stat.modified()));
             // RFC 9110 section 15.4.5: a cache renews its copy from these.
@@ -73,34 +67,15 @@ record ReadConditions(Headers headers, String prefix, S3ErrorCode notModified) {
         }
     }
 
-    /**
-     * Evaluates If-Range, with which browsers resume downloads. A client that has another version gets the whole
-     * object.
-     */
     boolean allowsRange(ObjectStat stat) {
-        return header("if-range").map(validator -> ETagList.unquoteEtag(validator).equals(stat.etag())
-                || validator.equals(HttpDates.formatForHeader(stat.modified()))).orElse(true);
+        return on(stat).allowsRange();
+    }
+
+    private Preconditions on(ObjectStat stat) {
+        return new Preconditions(headers, prefix, stat.etag(), stat.modified().truncatedTo(ChronoUnit.SECONDS));
     }
 
     private Optional<String> header(String name) {
         return headers.get(prefix + name);
-    }
-
-    private Optional<Instant> parseDateHeader(String name) {
-        return header(name).flatMap(HttpDates::parse);
-    }
-
-    /** The ETags in a conditional header; S3 takes them with and without quotes. */
-    record ETagList(String header) {
-        boolean matches(String etag) {
-            return Arrays.stream(header.split(",", -1)).map(String::strip)
-                    .anyMatch(one -> one.equals("*") || unquoteEtag(one).equals(etag));
-        }
-
-        static String unquoteEtag(String etag) {
-            return etag.length() >= 2 && etag.startsWith("\"") && etag.endsWith("\"")
-                    ? etag.substring(1, etag.length() - 1)
-                    : etag;
-        }
     }
 }

@@ -21,6 +21,7 @@ import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.request.Headers;
+import io.spillway.gateway.s3.request.Preconditions;
 
 /** Parses the attributes and conditions of a write request. */
 public final class RequestAttributes {
@@ -217,6 +218,6 @@ public final class RequestAttributes {
         }
         return etag.equals("*")
                 ? new WriteCondition.IfPresent()
-                : new WriteCondition.IfMatch(ReadConditions.ETagList.unquoteEtag(etag));
+                : new WriteCondition.IfMatch(Preconditions.unquote(etag));
     }
 }

@@ -26,11 +26,12 @@ import io.spillway.gateway.s3.request.RequestHead;
 import io.spillway.gateway.s3.request.ResourcePath;
 import io.spillway.gateway.s3.xml.XmlElement;
 import io.spillway.gateway.s3.xml.XmlOutput;
+
 /** Serves unsigned requests to hosts named like Amazon's website endpoints: {@code BUCKET.s3-website.DOMAIN}. */
 public final class WebsiteEndpoint {
     private static final String LABEL = ".s3-website";
     private static final Set<String> CONDITIONS = Set.of("range", "if-match", "if-none-match", "if-modified-since",
-            "if-unmodified-since");
+            "if-unmodified-since", "if-range");
 
     private final Containers containers;
     private final ReadObject reads;
@@ -125,8 +126,7 @@ public final class WebsiteEndpoint {
 
     private S3Response read(S3Call call, String key, Set<String> headers) throws S3Exception {
         try {
-            S3Call read = objectCall(call, key, headers);
-            S3Response response = call.request().head().method().equals("HEAD") ? reads.head(read) : reads.get(read);
+            S3Response response = readUnlessRedirect(call, key, headers);
             String location = response.headers().get(RequestAttributes.WEBSITE_REDIRECT);
             if (location == null) {
                 return response;
@@ -139,6 +139,21 @@ public final class WebsiteEndpoint {
             throw StoreErrors.translate(e).withDetail("Key", key);
         } catch (ObjectStoreException e) {
             throw StoreErrors.translate(e);
+        }
+    }
+
+    /** An object that redirects ignores conditions and ranges (RFC 9110, section 13.2.1). */
+    private S3Response readUnlessRedirect(S3Call call, String key, Set<String> headers)
+            throws S3Exception, ObjectStoreException {
+        S3Call read = objectCall(call, key, headers);
+        try {
+            return call.request().head().method().equals("HEAD") ? reads.head(read) : reads.get(read);
+        } catch (S3Exception e) {
+            S3Response unconditional = reads.head(objectCall(call, key, Set.of()));
+            if (unconditional.headers().containsKey(RequestAttributes.WEBSITE_REDIRECT)) {
+                return unconditional;
+            }
+            throw e;
         }
     }
 

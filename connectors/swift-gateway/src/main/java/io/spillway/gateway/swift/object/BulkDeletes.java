@@ -67,6 +67,7 @@ public record BulkDeletes(ContainerNames names, ContainerOperations containers, 
     public S3Response deleteWithSegments(SwiftCall call) throws SwiftException, ObjectStoreException, IOException {
         Format format = Format.of(call);
         writes.authoriseDelete(call, call.versionOf(names.object(call.path())));
+        var _ = writes.requireDeletable(call);
         Set<String> segments = new LinkedHashSet<>();
         Deque<String> nested = new ArrayDeque<>();
         collectSegments(call, call.versionOf(names.object(call.path())), segments, nested);

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spillway.cluster.api.encryption.Envelope;
@@ -17,14 +16,15 @@ import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.gateway.s3.date.HttpDates;
 import io.spillway.gateway.s3.operation.S3Response;
+import io.spillway.gateway.s3.request.Preconditions;
 import io.spillway.gateway.swift.container.ContainerNames;
 import io.spillway.gateway.swift.manifest.JoinedContent;
 import io.spillway.gateway.swift.manifest.Manifest;
 import io.spillway.gateway.swift.manifest.SwiftFilters;
 import io.spillway.gateway.swift.request.Format;
 import io.spillway.gateway.swift.request.Json;
+import io.spillway.gateway.swift.request.Metadata;
 import io.spillway.gateway.swift.request.SwiftCall;
 import io.spillway.gateway.swift.request.SwiftException;
 
@@ -101,7 +101,7 @@ public record ObjectReads(ObjectReader store, ContainerNames names) {
         }
         Optional<List<ByteRange>> ranges = wantsPart(call, stat)
                 ? Optional.of(part(call, ref, headers))
-                : call.header("range").filter(_ -> !call.isHead() && isUnchanged(call, stat))
+                : call.header("range").filter(_ -> !call.isHead() && conditions(call, Manifest.hash(stat), stat).allowsRange())
                         .flatMap(range -> Ranges.parse(range, stat.size()));
         if (ranges.isEmpty()) {
             return new S3Response(200, headers, body(content, stat.size()));
@@ -173,27 +173,13 @@ public record ObjectReads(ObjectReader store, ContainerNames names) {
                 .withHeader(ObjectMetadata.TYPE, "multipart/byteranges;boundary=" + boundary);
     }
 
-    private static boolean isUnchanged(SwiftCall call, ObjectStat stat) {
-        return call.header("if-range")
-                .map(value -> matches(value, Manifest.hash(stat)) || value.equals(ObjectMetadata.lastModified(stat)))
-                .orElse(true);
-    }
-
     /** Returns 200 if the request's conditions hold. */
     static int precondition(SwiftCall call, String etag, ObjectStat stat) {
-        if (call.header("if-match").filter(tags -> !matches(tags, etag)).isPresent()
-                || call.header("if-unmodified-since").flatMap(HttpDates::parseAnyFormat)
-                        .filter(stat.modified()::isAfter).isPresent()) {
-            return 412;
-        }
-        return call.header("if-none-match").map(tags -> matches(tags, etag))
-                .or(() -> call.header("if-modified-since").flatMap(HttpDates::parseAnyFormat)
-                        .map(since -> !stat.modified().isAfter(since)))
-                .orElse(false) ? 304 : 200;
+        Preconditions conditions = conditions(call, etag, stat);
+        return conditions.findMismatch().map(_ -> 412).or(() -> conditions.findNotModified().map(_ -> 304)).orElse(200);
     }
 
-    private static boolean matches(String tags, String etag) {
-        return Stream.of(tags.split(",")).map(tag -> tag.strip().replace("\"", ""))
-                .anyMatch(tag -> tag.equals("*") || tag.equals(etag));
+    private static Preconditions conditions(SwiftCall call, String etag, ObjectStat stat) {
+        return new Preconditions(call.head().headers(), "", etag, Metadata.lastModified(stat.modified()));
     }
 }

@@ -91,7 +91,7 @@ public final class ObjectWrites {
         ObjectRef ref = names.object(path);
         WriteCondition condition = condition(call, ref);
         prepare(call, ref, attributes);
-        if (condition.equals(WriteCondition.ALWAYS)) {
+        if (call.header("if-none-match").isEmpty()) {
             archive.beforeWrite(call, path, ref);
         }
         return S3Response.of(201,
@@ -102,15 +102,40 @@ public final class ObjectWrites {
     }
 
     private WriteCondition condition(SwiftCall call, ObjectRef ref) throws SwiftException, ObjectStoreException {
+        // The other conditions of a copy are about its source.
+        WriteCondition unchanged = call.head().method().equals("COPY") || call.header("x-copy-from").isPresent()
+                ? WriteCondition.ALWAYS
+                : requireUnchanged(call, ref, "s3:PutObject", Action.WRITE_OBJECT);
         Optional<String> noneMatch = call.header("if-none-match");
         if (noneMatch.isEmpty()) {
-            return WriteCondition.ALWAYS;
+            return unchanged;
         }
         if (!noneMatch.get().equals("*")) {
             throw new SwiftException(400, "If-None-Match only supports *");
         }
         return archive.find(call, ref).filter(old -> Expirer.isExpired(old, call::time))
                 .<WriteCondition>map(old -> new WriteCondition.IfMatch(old.etag())).orElse(WriteCondition.IF_ABSENT);
+    }
+
+    /**
+     * Evaluates If-Match and If-Unmodified-Since for a change of an object.
+     *
+     * @return the condition that makes the store refuse the change if the object is replaced meanwhile
+     */
+    private WriteCondition requireUnchanged(SwiftCall call, ObjectRef ref, String permission, Action action)
+            throws SwiftException, ObjectStoreException {
+        boolean byEtag = call.header("if-match").isPresent();
+        if (!byEtag && call.header("if-unmodified-since").isEmpty()) {
+            return WriteCondition.ALWAYS;
+        }
+        // A caller without the permission must not learn the ETag from the status.
+        directory.authorise(call.needing(permission), action, ref);
+        Optional<ObjectStat> current = archive.find(call, ref).filter(old -> !Expirer.isExpired(old, call::time));
+        if (current.map(old -> ObjectReads.precondition(call, Manifest.hash(old), old) == 412).orElse(byEtag)) {
+            throw new SwiftException(412, "The object does not meet the request's conditions");
+        }
+        return current.filter(_ -> ref.version().isEmpty())
+                .<WriteCondition>map(old -> new WriteCondition.IfMatch(old.etag())).orElse(WriteCondition.ALWAYS);
     }
 
     void authoriseDelete(SwiftCall call, ObjectRef ref) throws ObjectStoreException {
@@ -230,6 +255,7 @@ public final class ObjectWrites {
                 && !old.publicId().orElse(VersionId.NULL).equals(call.version("version-id"))) {
             throw new SwiftException(400, "Only the current version's metadata can change");
         }
+        var _ = requireUnchanged(call, ref, "s3:PutObject", Action.TAG_OBJECT);
         ObjectAttributes asked = ObjectMetadata.of(call, ObjectMetadata.onlyType(ObjectMetadata.type(old)));
         prepare(call, ref, asked);
         Optional<Manifest> before = Manifest.of(old.attributes());
@@ -254,7 +280,22 @@ public final class ObjectWrites {
         }
     }
 
-    public S3Response delete(SwiftCall call, SwiftPath path) throws SwiftException, ObjectStoreException, IOException {
+    public S3Response delete(SwiftCall call) throws SwiftException, ObjectStoreException, IOException {
+        return delete(call, call.path(), requireDeletable(call));
+    }
+
+    /** Evaluates the conditions of a DELETE on the object in its path. */
+    WriteCondition requireDeletable(SwiftCall call) throws SwiftException, ObjectStoreException {
+        return requireUnchanged(call, call.versionOf(names.object(call.path())), "s3:DeleteObject",
+                Action.DELETE_OBJECT);
+    }
+
+    S3Response delete(SwiftCall call, SwiftPath path) throws SwiftException, ObjectStoreException, IOException {
+        return delete(call, path, WriteCondition.ALWAYS);
+    }
+
+    private S3Response delete(SwiftCall call, SwiftPath path, WriteCondition condition)
+            throws SwiftException, ObjectStoreException, IOException {
         ObjectRef current = names.object(path);
         ObjectRef ref = path.equals(call.path()) ? call.versionOf(current) : current;
         if (ref.version().orElse(VersionId.NULL).equals(VersionId.NULL)
@@ -263,7 +304,7 @@ public final class ObjectWrites {
         }
         boolean existed = archive.find(call, ref)
                 .filter(old -> ref.version().isPresent() || !Expirer.isExpired(old, call::time)).isPresent();
-        ObjectWriter.Deletion deletion = store.delete(call.needing("s3:DeleteObject"), ref, WriteCondition.ALWAYS);
+        ObjectWriter.Deletion deletion = store.delete(call.needing("s3:DeleteObject"), ref, condition);
         // Swift reports a missing object even where it writes a delete marker.
         S3Response response = existed || deletion.marker() && ref.version().isPresent()
                 ? S3Response.of(204)
