@@ -34,6 +34,7 @@ import io.spillway.cluster.api.text.PrintableWriter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 /** Logging in through OpenID Connect or LDAP. */
 @Controller(PageAccess.LOGIN_PATH)
 @ExecuteOn(TaskExecutors.BLOCKING)
@@ -115,7 +116,7 @@ class ExternalLoginPages {
 
     private MutableHttpResponse<?> openSession(HttpRequest<?> request, CredentialExchange proof)
             throws UnreachableException {
-        InetAddress client = request.getRemoteAddress().getAddress();
+        InetAddress client = api.clientOf(request).address();
         Duration wait = throttle.remainingDelay(client);
         if (!wait.isZero()) {
             return renderLoginPage(HttpStatus.TOO_MANY_REQUESTS,
@@ -123,7 +124,7 @@ class ExternalLoginPages {
         }
         try {
             String token = proof.exchange().reveal();
-            AdminKeyAnswer person = api.client(token, client).call(AccessCalls.self());
+            AdminKeyAnswer person = api.client(token, api.clientOf(request)).call(AccessCalls.self());
             throttle.recordSuccess(client);
             LOG.info("{} logged in to the dashboard as {} from {}", person.name(), person.role(),
                     client.getHostAddress());
@@ -147,7 +148,7 @@ class ExternalLoginPages {
     /** Lax, because the browser returns from another site. */
     private Cookie loginAttemptCookie(String attempt) {
         return Cookie.of("spillway-login-" + api.address().getPort(), attempt).path("/login/oidc").httpOnly(true)
-                .sameSite(SameSite.Lax).secure("https".equals(api.address().getScheme()));
+                .sameSite(SameSite.Lax);
     }
 
     private MutableHttpResponse<String> notConfigured() {

@@ -81,7 +81,7 @@ class LoginPages {
         if (token.isEmpty()) {
             return renderLoginPage(HttpStatus.BAD_REQUEST, "The token is missing. Paste it into the field.");
         }
-        InetAddress client = request.getRemoteAddress().getAddress();
+        InetAddress client = api.clientOf(request).address();
         Duration wait = throttle.remainingDelay(client);
         if (!wait.isZero()) {
             return tooManyAttempts(wait, "tokens");
@@ -98,7 +98,7 @@ class LoginPages {
         if (!KEY_PART.matcher(id).matches() || id.contains(":") || !KEY_PART.matcher(secret).matches()) {
             return renderLoginPage(HttpStatus.BAD_REQUEST, "Enter the access key ID and its secret key.");
         }
-        InetAddress client = request.getRemoteAddress().getAddress();
+        InetAddress client = api.clientOf(request).address();
         Duration wait = throttle.remainingDelay(client);
         if (!wait.isZero()) {
             return tooManyAttempts(wait, "keys");
@@ -106,7 +106,7 @@ class LoginPages {
         String token = S3Answer.TENANT_TOKEN + id + ":" + secret;
         String account;
         try {
-            account = api.client(token, client).call(S3Calls.endpoint("")).account();
+            account = api.client(token, api.clientOf(request)).call(S3Calls.endpoint("")).account();
         } catch (RefusedException e) {
             if (e.status() != HttpStatus.UNAUTHORIZED.getCode()) {
                 throw e;
@@ -136,12 +136,12 @@ class LoginPages {
     }
 
     private HttpResponse<?> openSession(HttpRequest<?> request, String token) throws UnreachableException {
-        InetAddress client = request.getRemoteAddress().getAddress();
+        InetAddress client = api.clientOf(request).address();
         try {
             if (!TOKEN_PATTERN.matcher(token).matches()) {
                 throw new RefusedException("it is not a token", HttpStatus.UNAUTHORIZED.getCode());
             }
-            AdminKeyAnswer key = api.client(token, client).call(AccessCalls.self());
+            AdminKeyAnswer key = api.client(token, api.clientOf(request)).call(AccessCalls.self());
             throttle.recordSuccess(client);
             Session session = sessions.open(token, key.name(), key.role());
             LOG.info("{} logged in to the dashboard from {}", key.name(), client.getHostAddress());

@@ -6,6 +6,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import java.net.URI;
+import java.util.List;
 import java.util.Optional;
 
 import gg.jte.generated.precompiled.JteproblemGenerated;
@@ -121,7 +122,7 @@ public final class PageAccess implements Ordered {
             return forbiddenResponse("the request has no valid CSRF token; reload the page");
         }
         Visit visit = new Visit(session.get(), namespace(request), request.getPath(),
-                request.getRemoteAddress().getAddress(), api);
+                api.clientOf(request), api);
         request.setAttribute(VISIT_ATTRIBUTE, visit);
         if (visit.isTenant() && RouteAttributes.getRouteInfo(request)
                 .filter(route -> route.getAnnotationMetadata().hasAnnotation(ForTenants.class)).isEmpty()) {
@@ -167,8 +168,7 @@ public final class PageAccess implements Ordered {
 
     /** The cookie of a session; an empty id takes it away. Two appliances on one machine share no cookie. */
     Cookie sessionCookie(String id) {
-        Cookie cookie = Cookie.of(cookieName(), id).path("/").httpOnly(true).sameSite(SameSite.Strict)
-                .secure("https".equals(api.address().getScheme()));
+        Cookie cookie = Cookie.of(cookieName(), id).path("/").httpOnly(true).sameSite(SameSite.Strict);
         return id.isEmpty() ? cookie.maxAge(0) : cookie;
     }
 
@@ -190,34 +190,59 @@ public final class PageAccess implements Ordered {
                 .orElse(NamespaceName.DEFAULT);
     }
 
-    private String cookieName() {
-        return "spillway-" + api.address().getPort();
+    /** All nodes behind one public URL share the name, whatever their own ports are. */
+    String cookieName() {
+        int port = api.address().getPort();
+        return port < 0 ? "spillway" : "spillway-" + port;
     }
 
     /**
      * Checks Sec-Fetch-Site, or Origin for browsers that omit it without TLS. A client that sends neither is not a
      * browser, and has no cookies to abuse.
      */
-    private static boolean isSameOrigin(HttpRequest<?> request) {
+    private boolean isSameOrigin(HttpRequest<?> request) {
         String site = request.getHeaders().get("Sec-Fetch-Site");
+        if (site != null) {
+            return site.equals("same-origin") || site.equals("none");
+        }
         String origin = request.getHeaders().get(HttpHeaders.ORIGIN);
-        return site == null
-                ? origin == null
-                        || origin.replaceFirst("^https?://", "").equals(request.getHeaders().get(HttpHeaders.HOST))
-                : site.equals("same-origin") || site.equals("none");
+        String host = request.getHeaders().get(HttpHeaders.HOST);
+        // A request that looks plain may have come through a proxy that no setting names.
+        return origin == null || origin.equals(api.address().toString()) || origin.equals("https://" + host)
+                || origin.equals("http://" + host) && !isSecure(request, api);
+    }
+
+    /** A proxy that ends TLS without reading HTTP sends no header, so the public URL counts too. */
+    private static boolean isSecure(HttpRequest<?> request, AdministrationApi api) {
+        return api.clientOf(request).secure()
+                || api.address().toString().equalsIgnoreCase("https://" + request.getHeaders().get(HttpHeaders.HOST));
     }
 
     private static HttpResponse<?> forbiddenResponse(String why) {
         return HttpResponse.status(HttpStatus.FORBIDDEN).contentType("text/plain").body(why);
     }
 
-    /** Adds the security headers. It precedes all other filters, so that redirects and rejections get them too. */
+    /**
+     * Adds the security headers, and confines all cookies to TLS if the browser uses it. It precedes all other filters,
+     * so that redirects and rejections get them too.
+     */
     @ServerFilter(Filter.MATCH_ALL_PATTERN)
     static final class SecurityHeaders implements Ordered {
+        private final AdministrationApi api;
+
+        SecurityHeaders(AdministrationApi api) {
+            this.api = api;
+        }
+
         @ResponseFilter
         void add(HttpRequest<?> request, MutableHttpResponse<?> response) {
             if (!isDashboardRequest(request)) {
                 return;
+            }
+            List<String> cookies = List.copyOf(response.getHeaders().getAll(HttpHeaders.SET_COOKIE));
+            if (!cookies.isEmpty() && isSecure(request, api)) {
+                response.getHeaders().remove(HttpHeaders.SET_COOKIE);
+                cookies.forEach(cookie -> response.header(HttpHeaders.SET_COOKIE, cookie + "; Secure"));
             }
             String s3 = request.getAttribute(CONTENT_ORIGIN_ATTRIBUTE, String.class).orElse("");
             response.header("Content-Security-Policy",

@@ -1,7 +1,6 @@
 package io.spillway.dashboard;
 
 import java.io.InputStream;
-import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +15,7 @@ import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.Call;
+import io.spillway.cluster.api.access.Client;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.dashboard.Sessions.Session;
 
@@ -28,14 +28,14 @@ public final class Visit {
     private final Session session;
     private final String path;
     private final NamespaceName namespace;
-    private final InetAddress browserAddress;
+    private final Client browser;
     private final AdministrationApi api;
 
-    Visit(Session session, NamespaceName namespace, String path, InetAddress browserAddress, AdministrationApi api) {
+    Visit(Session session, NamespaceName namespace, String path, Client browser, AdministrationApi api) {
         this.session = session;
         this.path = path;
         this.namespace = namespace;
-        this.browserAddress = browserAddress;
+        this.browser = browser;
         this.api = api;
     }
 
@@ -50,7 +50,7 @@ public final class Visit {
 
     /** Returns this request in another namespace, for a page whose URL names one. */
     public Visit inNamespace(NamespaceName other) {
-        return new Visit(session, other, path, browserAddress, api);
+        return new Visit(session, other, path, browser, api);
     }
 
     public String role() {
@@ -98,7 +98,7 @@ public final class Visit {
     }
 
     private AdminClient client() throws UnreachableException {
-        return api.client(session.token(), browserAddress).in(namespace);
+        return api.client(session.token(), browser).in(namespace);
     }
 
     /** Returns the named form fields that are not blank. */

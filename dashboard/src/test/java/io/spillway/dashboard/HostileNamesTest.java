@@ -16,6 +16,7 @@ import gg.jte.generated.precompiled.objects.JteobjectGenerated;
 import gg.jte.generated.precompiled.part.JtepromotionGenerated;
 import gg.jte.generated.precompiled.policy.JtecheckGenerated;
 import gg.jte.generated.precompiled.settings.JtewebhooksGenerated;
+import io.micronaut.http.HttpRequest;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.CheckAnswer;
 import io.spillway.admin.ExpiredAnswer;
@@ -29,6 +30,7 @@ import io.spillway.admin.SiteHistoryAnswer;
 import io.spillway.admin.StatisticsAnswer;
 import io.spillway.admin.WebhookAnswer;
 import io.spillway.admin.WorkState;
+import io.spillway.cluster.api.access.Client;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.dashboard.Sessions.Session;
 import io.spillway.dashboard.Visit.Template;
@@ -49,9 +51,14 @@ class HostileNamesTest {
     private static final Places PLACES = new Places(List.of("cold"));
     static final Visit VISIT = new Visit(new Session("id", "proof", "token", "anna", "operator"), NamespaceName.DEFAULT,
             "/objects",
-            InetAddress.getLoopbackAddress(), new AdministrationApi() {
+            new Client(InetAddress.getLoopbackAddress(), false), new AdministrationApi() {
                 @Override
-                public AdminClient client(String token, InetAddress browser) {
+                public AdminClient client(String token, Client browser) {
+                    throw new IllegalStateException("templates ask nothing");
+                }
+
+                @Override
+                public Client clientOf(HttpRequest<?> request) {
                     throw new IllegalStateException("templates ask nothing");
                 }
 

@@ -142,7 +142,7 @@ public class AccessController {
         return all -> {
             all.add("aws:CurrentTime", clock.instant());
             all.add("aws:EpochTime", clock.instant().getEpochSecond());
-            all.add("aws:SecureTransport", "https".equals(nodeDescription.s3().getScheme()));
+            all.add("aws:SecureTransport", "https".equals(nodeDescription.publicS3().getScheme()));
             all.replace(named);
         };
     }

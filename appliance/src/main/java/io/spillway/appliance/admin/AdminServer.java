@@ -129,8 +129,18 @@ public final class AdminServer implements AutoCloseable {
 
     public record NodeDescription(String version, NodeId node, URI s3, Optional<URI> swift, Path dataDirectory,
             Configuration configuration) {
-        /** The S3 endpoint for a client that reaches this node as {@code host}, which replaces a wildcard address. */
+        /** The S3 endpoint that clients are told of. */
+        public URI publicS3() {
+            return configuration.proxy().s3Url().orElse(s3);
+        }
+
+        /** The S3 endpoint for a client that reaches this node as {@code host}. */
         public URI s3At(@Nullable String host) {
+            return configuration.proxy().s3Url().orElseGet(() -> ownS3At(host));
+        }
+
+        /** This node's own S3 port, with {@code host} in place of a wildcard address. */
+        public URI ownS3At(@Nullable String host) {
             boolean all = Set.of("0.0.0.0", "[::]", "::").contains(String.valueOf(s3.getHost()));
             return all && host != null && host.matches("[A-Za-z0-9.-]{1,253}|\\[[0-9a-fA-F:.]{2,45}]")
                     ? URI.create(s3.getScheme() + "://" + host + ":" + s3.getPort())

@@ -55,6 +55,7 @@ final class LeaderFilter implements Ordered {
         Map<String, String> headers = new HashMap<>();
         FORWARDED_HEADERS.forEach(name -> Optional.ofNullable(request.getHeaders().get(name))
                 .ifPresent(value -> headers.put(name, value)));
+        headers.put(LocalAdminApi.SECURE_HEADER, Boolean.toString(api.clientOf(request).secure()));
         try {
             return membership.forwarding().forwardAdminRequest(new AdminRequestHandler.Request(request.getMethodName(),
                     uri.getRawQuery() == null ? path : path + "?" + uri.getRawQuery(), api.clientAddress(request),

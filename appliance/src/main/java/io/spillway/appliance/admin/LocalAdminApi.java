@@ -15,12 +15,15 @@ import java.util.Set;
 import java.util.UUID;
 
 import io.micronaut.context.annotation.Bean;
+import io.micronaut.http.HttpHeaders;
 import io.micronaut.http.HttpRequest;
 import io.micronaut.runtime.server.EmbeddedServer;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.HostPort;
+import io.spillway.appliance.configuration.ProxyConfiguration;
+import io.spillway.cluster.api.access.Client;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.dashboard.AdministrationApi;
 import io.spillway.gateway.s3.S3GatewayConfiguration.Tls;
@@ -36,6 +39,8 @@ public final class LocalAdminApi implements AdministrationApi, AdminRequestHandl
     /** What all routes of the API begin with. */
     static final String ROUTE_PREFIX = "/v1/";
     private static final String CLIENT_HEADER = "X-Spillway-Person";
+    /** Whether that client used TLS. It counts only beside a valid {@link #CLIENT_HEADER}; format level 26 omits it. */
+    static final String SECURE_HEADER = "x-spillway-secure";
     /** The forwarding node gives up after this time. */
     private static final Duration FORWARD_TIMEOUT = Duration.ofMinutes(2);
     private static final Set<String> RESPONSE_HEADERS = Set.of("content-type", "location", "www-authenticate",
@@ -43,29 +48,31 @@ public final class LocalAdminApi implements AdministrationApi, AdminRequestHandl
 
     private final Provider<EmbeddedServer> server;
     private final AdminConfiguration configuration;
+    private final ProxyConfiguration proxy;
     /** A secret header prefix, which prevents forged client addresses. */
     private final String secretPrefix = UUID.randomUUID() + " ";
     /** Created at the first login; all sessions share its connections. */
     private @Nullable AdminClient client;
     private @Nullable HttpClient forwardingClient;
 
-    LocalAdminApi(Provider<EmbeddedServer> server, AdminConfiguration configuration) {
+    LocalAdminApi(Provider<EmbeddedServer> server, AdminConfiguration configuration, ProxyConfiguration proxy) {
+        this.proxy = proxy;
         this.server = server;
         this.configuration = configuration;
     }
 
     @Override
     public URI address() {
-        return configuration.uri(server.get().getPort());
+        return proxy.adminUrl().orElseGet(() -> configuration.uri(server.get().getPort()));
     }
 
     @Override
-    public synchronized AdminClient client(String token, InetAddress browser) throws UnreachableException {
+    public synchronized AdminClient client(String token, Client browser) throws UnreachableException {
         Secret secret = new Secret(token);
         if (client == null) {
             client = AdminClient.at(reachable(), secret, configuration.tls().map(Tls::certificate));
         }
-        return client.with(secret, Map.of(CLIENT_HEADER, secretPrefix + browser.getHostAddress()));
+        return client.with(secret, Map.of(CLIENT_HEADER, secretPrefix + browser.address().getHostAddress(), SECURE_HEADER, Boolean.toString(browser.secure())));
     }
 
     /** Executes a request forwarded by a follower. */
@@ -100,12 +107,26 @@ public final class LocalAdminApi implements AdministrationApi, AdminRequestHandl
         return forwardingClient;
     }
 
+    @Override
+    public Client clientOf(HttpRequest<?> request) {
+        HttpHeaders headers = request.getHeaders();
+        // A port with TLS refuses plain requests before they come here.
+        boolean tls = configuration.tls().isPresent();
+        String said = headers.get(CLIENT_HEADER);
+        return said != null && said.startsWith(secretPrefix)
+                ? new Client(InetAddress.ofLiteral(withoutZone(said.substring(secretPrefix.length()))),
+                        headers.findFirst(SECURE_HEADER).map(Boolean::parseBoolean).orElse(tls))
+                : proxy.trusted().resolve(new Client(request.getRemoteAddress().getAddress(), tls), headers::getAll);
+    }
+
     /** Returns the original client's address, also for dashboard and forwarded requests. */
     public String clientAddress(HttpRequest<?> request) {
-        String said = request.getHeaders().get(CLIENT_HEADER);
-        return said != null && said.startsWith(secretPrefix)
-                ? said.substring(secretPrefix.length())
-                : request.getRemoteAddress().getAddress().getHostAddress();
+        return clientOf(request).address().getHostAddress();
+    }
+
+    /** A zone names an interface of the node that received the request. */
+    private static String withoutZone(String address) {
+        return address.replaceFirst("%.*", "");
     }
 
     /** Returns the API's address, with loopback in place of a wildcard. */
@@ -113,7 +134,7 @@ public final class LocalAdminApi implements AdministrationApi, AdminRequestHandl
         HostPort listen = configuration.address();
         boolean all = listen.host().equals("0.0.0.0") || listen.host().equals("::");
         HostPort own = new HostPort(all ? "127.0.0.1" : listen.host(), server.get().getPort());
-        return URI.create(address().getScheme() + "://" + own);
+        return URI.create((configuration.tls().isPresent() ? "https://" : "http://") + own);
     }
 
     @Override

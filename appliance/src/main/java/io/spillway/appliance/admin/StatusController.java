@@ -101,7 +101,7 @@ public class StatusController {
         long all = accounts.stream().mapToLong(AccountUsage::bytes).sum();
         return new StatusAnswer(nodeDescription.version(), status.cluster().toString(),
                 nodeDescription.node().toString(),
-                nodeDescription.s3().toString(), nodeDescription.swift().map(URI::toString).orElse(null),
+                nodeDescription.publicS3().toString(), nodeDescription.swift().map(URI::toString).orElse(null),
                 nodeDescription.dataDirectory().toString(),
                 RequestNamespace.settings().flatMap(Namespace::storagePolicy).orElse(status.defaultStoragePolicy())
                         .toString(),

@@ -22,7 +22,7 @@ import io.spillway.identity.sso.SsoSettings;
 public record Configuration(NodeConfiguration node, StoreConfiguration store, EncryptionConfiguration encryption,
         TierConfiguration tier,
         S3Configuration s3, SwiftConfiguration swift, SelfServiceConfiguration selfService, AdminConfiguration admin,
-        SsoSettings sso, LogConfiguration log,
+        ProxyConfiguration proxy, SsoSettings sso, LogConfiguration log,
         TransferConfiguration transfer,
         BootstrapConfiguration bootstrap, Duration rpo, List<String> functionHosts, Optional<Path> authorities,
         List<Setting> settings) {
@@ -111,11 +111,12 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, En
             Settings all = new Settings(inOrder);
             try {
                 NodeConfiguration node = NodeConfiguration.from(all);
+                ProxyConfiguration proxy = ProxyConfiguration.from(all);
                 return new Configuration(node, StoreConfiguration.from(all),
                         EncryptionConfiguration.from(all),
                         TierConfiguration.from(all), S3Configuration.from(all), SwiftConfiguration.from(all),
                         SelfServiceConfiguration.from(all),
-                        AdminConfiguration.from(all, node.data()),
+                        AdminConfiguration.from(all, node.data(), proxy), proxy,
                         SsoKeys.read(all),
                         LogConfiguration.from(all), TransferConfiguration.from(all), BootstrapConfiguration.from(all),
                         all.get(Keys.SITE_RPO), all.list(Keys.FUNCTION_HOSTS), all.get(Keys.CA_FILE),

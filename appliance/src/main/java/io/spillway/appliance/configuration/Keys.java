@@ -165,7 +165,7 @@ final class Keys {
             VAULT_KEY.type(), "",
             "The Vault key that wraps master.key. An existing node applies a change with: spillway key master rotate.");
     static final Key<Boolean> SSE_C_OVER_HTTP = new Key<>("s3.sse-c-over-http", SINGLE, ValueType.YES_OR_NO, "no",
-            "Accepts customer-provided keys (SSE-C) without TLS, for a proxy in front that terminates it.");
+            "Accepts customer-provided keys (SSE-C) without TLS, for a proxy that ends it and is not in network.trusted-proxies.");
     static final Key<Path> IMPORT_FOLDERS = new Key<>(TransferConfiguration.IMPORT_FOLDERS, LIST, ValueType.PATH, "",
             "Folders from which operators may import through the API or the dashboard. A local command line may name"
                     + " any folder.");
@@ -255,8 +255,8 @@ final class Keys {
             "PEM file with its private key. Without both files, TLS uses a generated certificate.");
     static final Key<Optional<AdminConfiguration.Metrics>> ADMIN_METRICS = new Key<>("admin.metrics", SINGLE,
             ValueType.optional(ValueType.oneOf(AdminConfiguration.Metrics.ALL)), "",
-            "Access to /metrics: open needs no authentication; token needs at least the viewer role. If unset, open on"
-                    + " loopback and token elsewhere.");
+            "Access to /metrics: open needs no authentication; token needs at least the viewer role. If unset, token,"
+                    + " except on loopback without admin.url or network.trusted-proxies.");
     static final Key<LogConfiguration.Level> LOG_LEVEL = new Key<>("log.level", SINGLE,
             ValueType.oneOf(List.of(LogConfiguration.Level.values())), "info",
             "The minimum severity of logged messages.");
@@ -306,7 +306,7 @@ final class Keys {
 
     /** Lists all configuration keys in the order of the reference table. */
     static final List<Key<?>> ALL = Stream
-            .of(GENERAL, SsoKeys.ALL, SwiftConfiguration.KEYS, SelfServiceConfiguration.KEYS).flatMap(List::stream)
+            .of(GENERAL, SsoKeys.ALL, SwiftConfiguration.KEYS, SelfServiceConfiguration.KEYS, ProxyConfiguration.KEYS).flatMap(List::stream)
             .toList();
 
     private Keys() {}

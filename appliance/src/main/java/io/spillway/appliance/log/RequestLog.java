@@ -38,7 +38,7 @@ public final class RequestLog implements RequestObserver {
             values.put("received", request.received());
             values.put("sent", request.sent());
             values.put("ms", Math.rint(request.duration().toNanos() / 10_000.0) / 100);
-            values.put("client", request.client().getAddress().getHostAddress());
+            values.put("client", request.client().getHostAddress());
             request.failure().ifPresent(failure -> {
                 values.put("error", failure.code());
                 failure.refused().ifPresent(refused -> values.put("refused", refused));

@@ -13,6 +13,7 @@ import io.spillway.appliance.admin.ClusterAudit;
 import io.spillway.appliance.admin.SiteHistory;
 import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.configuration.ProxyConfiguration;
 import io.spillway.appliance.credentials.GeneratedCertificate;
 import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.node.StartException;
@@ -42,6 +43,11 @@ final class AdminFactory {
     @Singleton
     AdminConfiguration settings() {
         return configuration.admin();
+    }
+
+    @Singleton
+    ProxyConfiguration proxy() {
+        return configuration.proxy();
     }
 
     @Singleton

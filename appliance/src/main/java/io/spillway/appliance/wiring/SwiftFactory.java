@@ -78,7 +78,7 @@ final class SwiftFactory {
         }).start());
         boolean secure = configuration.s3().tls().isPresent();
         var service = new SwiftService(
-                new SwiftService.Settings(secure, configuration.s3().region(),
+                new SwiftService.Settings(configuration.proxy().swiftUrl(), configuration.s3().region(),
                         configuration.gatewayLimits().timeouts().transfer()),
                 cluster.store(), names, new NodeDirectory(cluster.directory(), rows),
                 new Tokens(keys, keys::expires, keystone(), clock), expirer, clock);
@@ -91,7 +91,8 @@ final class SwiftFactory {
             }).getPort();
             Listeners.warnOfPlainHttp("swift", address, secure);
             return new SwiftPort(
-                    Optional.of(URI.create((secure ? "https://" : "http://") + address.withPort(port) + "/auth/v1.0")));
+                    Optional.of(configuration.proxy().swiftUrl()
+                    .orElse(URI.create((secure ? "https://" : "http://") + address.withPort(port))).resolve("/auth/v1.0")));
         } catch (IOException e) {
             throw Listeners.explainBindFailure("swift.address", address, e);
         }

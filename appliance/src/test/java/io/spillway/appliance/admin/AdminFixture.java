@@ -54,7 +54,7 @@ public final class AdminFixture {
         List.of(new SiteHistory(new StateStore.InMemoryStateStore(), facts.dataDirectory(), ports.clock()),
                 ports.view(),
                 ports.keys(), ports.generator(),
-                ports.quotas(), ports.clock(), facts, configuration, keys,
+                ports.quotas(), ports.clock(), facts, facts.configuration().proxy(), configuration, keys,
                 AdminServer.ConnectionRules.of(configuration, timeout), ports.metrics(),
                 tier.credentials(), tier.identities(), tier.leaks(), tier.providers(), tier.targets(),
                 tier.evacuations(),

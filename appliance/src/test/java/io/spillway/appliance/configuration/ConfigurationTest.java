@@ -200,6 +200,32 @@ class ConfigurationTest {
     }
 
     @Test
+    void publicUrlsAreOriginsAndAProxyClosesTheMetrics() throws Exception {
+        Configuration configuration = new Configuration.Builder().set("s3.url=HTTPS://S3.Example.com:443/")
+                .set("swift.url=http://[::1]:8080").set("network.trusted-proxies=127.0.0.1,fd00::/8").build();
+
+        assertThat(configuration.proxy().s3Url().orElseThrow()).hasToString("https://s3.example.com");
+        assertThat(configuration.proxy().swiftUrl().orElseThrow()).hasToString("http://[::1]:8080");
+        assertThat(configuration.admin().metrics()).isEqualTo(AdminConfiguration.Metrics.TOKEN);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            admin.url=https://example.com/spillway | a URL without a path
+            admin.url=storage.example.com          | a URL without a path
+            swift.url=https://example.com:65536    | a URL without a path
+            s3.url=https://eu.s3.example.com       | would name a bucket
+            network.trusted-proxies=localhost      | an IP address or a range
+            network.trusted-proxies=10.1           | an IP address or a range
+            network.trusted-proxies=10.0.0.0/33    | an IP address or a range
+            """)
+    void aBadSettingForAProxyIsRefusedByName(String setting, String remedy) {
+        assertThatExceptionOfType(Configuration.ConfigurationException.class)
+                .isThrownBy(() -> new Configuration.Builder().set("s3.domain=s3.example.com").set(setting).build())
+                .withMessageContaining(setting.substring(0, setting.indexOf('='))).withMessageContaining(remedy);
+    }
+
+    @Test
     void anOptionBeatsASetWhichBeatsTheFile() throws Exception {
         Path file = file("{s3.address: a:1, s3.region: from-file, admin.address: a:2}");
 

@@ -4,7 +4,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -165,7 +164,7 @@ class LogsTest {
                 Optional.of(new Principal.AccountPrincipal(new AccountName("research"), "KEY", KeyRights.ALL)),
                 Optional.of(S3Operation.PUT_OBJECT), Optional.of(new ContainerName("raw-1")),
                 Optional.of(new ObjectKey("secret-plan.txt")), status, failure, 5000, 0, Duration.ofNanos(12_345_678),
-                new InetSocketAddress(InetAddress.ofLiteral("10.0.0.7"), 5555), Optional.empty());
+                InetAddress.ofLiteral("10.0.0.7"), Optional.empty());
     }
 
     @ParameterizedTest

@@ -2,7 +2,6 @@ package io.spillway.appliance.metrics;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -114,7 +113,7 @@ class MetricsDocumentTest {
             metrics.onRequestFinished(
                     new RequestObserver.Request("1", Optional.empty(), Optional.of(S3Operation.GET_OBJECT),
                             Optional.empty(), Optional.empty(), 200, Optional.empty(), 0, 5000, Duration.ofMillis(7),
-                            new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), Optional.empty()));
+                            InetAddress.getLoopbackAddress(), Optional.empty()));
             // The collector tells of a pause only after one, and from a thread of its own.
             System.gc();
             for (int i = 0; i < 2400 && !(scraped.contains("spillway_jvm_gc_pause_seconds_max")

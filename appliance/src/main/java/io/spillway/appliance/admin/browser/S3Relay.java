@@ -2,7 +2,6 @@ package io.spillway.appliance.admin.browser;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -30,6 +29,7 @@ import io.spillway.appliance.admin.AdminServer.NodeDescription;
 import io.spillway.appliance.admin.LocalAdminApi;
 import io.spillway.appliance.admin.RequestNamespace;
 import io.spillway.appliance.admin.TenantFilter;
+import io.spillway.cluster.api.access.Client;
 import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.digest.Digests;
@@ -87,7 +87,11 @@ final class S3Relay implements AutoCloseable {
     }
 
     URI presign(@Nullable String host, AccessKey key, Request request, Duration valid) {
-        return new UrlPresigner(nodeDescription.s3At(host),
+        return presignFor(nodeDescription.s3At(host), key, request, valid);
+    }
+
+    private URI presignFor(URI endpoint, AccessKey key, Request request, Duration valid) {
+        return new UrlPresigner(endpoint,
                 RequestNamespace.settings().map(Namespace::region)
                         .orElse(nodeDescription.configuration().s3().region()))
                 .sign(key, stripNamespacePrefix(request),
@@ -180,9 +184,9 @@ final class S3Relay implements AutoCloseable {
 
     private java.net.http.HttpRequest buildOutgoingRequest(HttpRequest<?> caller, AccessKey key, Request request,
             String body) {
-        var client = new RelayedClient(InetAddress.ofLiteral(api.clientAddress(caller).replaceFirst("%.*", "")),
-                "https".equals(api.address().getScheme()));
-        var outgoing = java.net.http.HttpRequest.newBuilder(presign("127.0.0.1", key, request, TIMEOUT))
+        Client sender = api.clientOf(caller);
+        var client = new RelayedClient(sender.address(), sender.secure());
+        var outgoing = java.net.http.HttpRequest.newBuilder(presignFor(nodeDescription.ownS3At("127.0.0.1"), key, request, TIMEOUT))
                 .timeout(TIMEOUT)
                 .method(request.method(), BodyPublishers.ofString(body)).header(RelayedClient.HEADER, client.header());
         stripNamespacePrefix(request).headers().forEach(outgoing::header);

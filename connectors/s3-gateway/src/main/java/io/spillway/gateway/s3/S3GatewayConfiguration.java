@@ -6,6 +6,7 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.gateway.s3.http.GatewayLimits;
+import io.spillway.gateway.s3.http.TrustedProxies;
 
 /**
  * The S3 gateway's settings.
@@ -20,13 +21,9 @@ import io.spillway.gateway.s3.http.GatewayLimits;
  */
 public record S3GatewayConfiguration(String host, int port, Optional<String> domain, String region,
         Optional<Tls> tls, boolean presignedV2, GatewayLimits limits, BucketAccess.Ownership ownership,
-        boolean customerKeysOverHttp) {
+        boolean customerKeysOverHttp, TrustedProxies proxies) {
     /** PEM files; see {@code CertificateFiles}. */
     public record Tls(Path certificate, Path key) {}
-
-    String scheme() {
-        return tls.isPresent() ? "https" : "http";
-    }
 
     public S3GatewayConfiguration {
         if (host.isEmpty()) {

@@ -16,7 +16,6 @@ import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.gateway.s3.access.AccessSettings;
 import io.spillway.gateway.s3.access.Acls;
 import io.spillway.gateway.s3.access.EarlyChecks;
-import io.spillway.gateway.s3.access.RelayedClient;
 import io.spillway.gateway.s3.access.S3Access;
 import io.spillway.gateway.s3.auth.RequestVerifier;
 import io.spillway.gateway.s3.auth.VerifiedRequest;
@@ -112,7 +111,7 @@ final class S3Service implements GatewayServer.Operations {
     S3Service(ObjectStore store, StorageClasses classes, RequestVerifier verifier,
             S3GatewayConfiguration configuration, PeerSiteHandler site, IamApi iam, Clock clock) {
         this.site = site;
-        this.iam = new IamEndpoint(iam, verifier, configuration.tls().isPresent());
+        this.iam = new IamEndpoint(iam, verifier);
         this.verifier = verifier;
         this.configuration = configuration;
         this.clock = clock;
@@ -133,7 +132,7 @@ final class S3Service implements GatewayServer.Operations {
         this.tagging = new Tagging(store);
         this.cors = new Cors(store);
         this.websites = new BucketWebsite(store);
-        this.pages = new WebsiteEndpoint(store, reads, configuration.scheme());
+        this.pages = new WebsiteEndpoint(store, reads);
         this.logging = new BucketLogging(store);
         this.inventories = new BucketInventory(store);
         this.payment = new RequestPayment(store);
@@ -144,7 +143,7 @@ final class S3Service implements GatewayServer.Operations {
         this.notifications = new Notifications(store);
         this.lifecycles = new BucketLifecycle(store, classes);
         this.uploads = new Uploads(store, requested);
-        this.completions = new CompleteUpload(store, requested, configuration.scheme());
+        this.completions = new CompleteUpload(store, requested);
         this.uploadListings = new UploadListings(store);
     }
 
@@ -215,13 +214,10 @@ final class S3Service implements GatewayServer.Operations {
                 ? VerifiedRequest
                         .anonymous(new RequestHead(head.method(), head.path(), Query.parse(""), head.headers()))
                 : request;
-        Optional<RelayedClient> relayed = RelayedClient.of(head.headers());
-        InetAddress source = relayed.map(RelayedClient::address).orElse(client);
         RequestContext context = new RequestContext(request.principal(), requestId,
-                Optional.of(source.getHostAddress()),
+                Optional.of(client.getHostAddress()),
                 clock.instant().plus(timeoutFor(operation.actsAs())),
-                S3Access.of(operation.actsAs(), effective, new S3Access.Arrival(source,
-                        relayed.map(RelayedClient::secure).orElse(configuration.tls().isPresent()),
+                S3Access.of(operation.actsAs(), effective, new S3Access.Arrival(client,
                         verifier.endpoints().regionOf(namespace), clock.instant())));
         return new S3Call(operation, request, context, path, body, heap, new S3Call.BucketLookup(store));
     }
@@ -231,7 +227,7 @@ final class S3Service implements GatewayServer.Operations {
         if (call.operation() != S3Operation.PREFLIGHT && call.operation() != S3Operation.WEBSITE) {
             checkBeforeDispatch(call);
         }
-        if (configuration.tls().isEmpty() && !configuration.customerKeysOverHttp()) {
+        if (!call.headers().isSecure() && !configuration.customerKeysOverHttp()) {
             EncryptionHeaders.refuseCustomerKeys(call.headers());
         }
         try {
@@ -322,7 +318,7 @@ final class S3Service implements GatewayServer.Operations {
                 absent.listEmptyConfigurations(call, "ListBucketIntelligentTieringConfigurationsOutput");
             case PREFLIGHT -> cors.preflight(call);
             case WEBSITE -> pages.serve(call);
-            case POST_OBJECT -> ((PostForm) call.raw()).respond(writes.put(call), configuration.scheme());
+            case POST_OBJECT -> ((PostForm) call.raw()).respond(writes.put(call));
             case GET_BUCKET_ENCRYPTION -> encryption.get(call);
             case PUT_BUCKET_ENCRYPTION -> encryption.put(call);
             case DELETE_BUCKET_ENCRYPTION -> encryption.delete(call);

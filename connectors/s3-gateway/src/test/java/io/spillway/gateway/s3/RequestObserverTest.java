@@ -56,7 +56,7 @@ class RequestObserverTest {
             assertThat(get.status()).isEqualTo(206);
             assertThat(get.sent()).isEqualTo(4);
             assertThat(get.failure()).isEmpty();
-            assertThat(get.client().getAddress().isLoopbackAddress()).isTrue();
+            assertThat(get.client().isLoopbackAddress()).isTrue();
         });
     }
 

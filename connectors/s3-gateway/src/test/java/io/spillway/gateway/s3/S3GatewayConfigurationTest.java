@@ -8,6 +8,7 @@ import java.util.Optional;
 import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.gateway.s3.http.GatewayLimits;
 import io.spillway.gateway.s3.http.RequestObserver;
+import io.spillway.gateway.s3.http.TrustedProxies;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,7 +21,7 @@ class S3GatewayConfigurationTest {
                 Optional.empty(), "us-east-1", Optional.empty(), true, new GatewayLimits(1024, 64, 16_384,
                         new GatewayLimits.Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(75),
                                 Duration.ofSeconds(30), Duration.ofHours(12), Duration.ofSeconds(10))),
-                BucketAccess.Ownership.BucketOwnerEnforced, false));
+                BucketAccess.Ownership.BucketOwnerEnforced, false, TrustedProxies.NONE));
     }
 
     @Test
@@ -41,7 +42,7 @@ class S3GatewayConfigurationTest {
 
     private static S3GatewayConfiguration with(String host, int port, Optional<String> domain, String region) {
         return new S3GatewayConfiguration(host, port, domain, region, Optional.empty(), true,
-                GatewayLimits.DEFAULT, BucketAccess.Ownership.BucketOwnerEnforced, false);
+                GatewayLimits.DEFAULT, BucketAccess.Ownership.BucketOwnerEnforced, false, TrustedProxies.NONE);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.spillway.gateway.swift;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -65,8 +66,8 @@ public final class SwiftService implements Frontend {
     private final ObjectWrites writes;
     private final BulkDeletes deletes;
 
-    /** @param secure whether the port speaks TLS */
-    public record Settings(boolean secure, String region, Duration transferTimeout) {}
+    /** @param url the public URL of the port, if a setting names one */
+    public record Settings(Optional<URI> url, String region, Duration transferTimeout) {}
 
     /** @param equivalent under which logs and metrics count the request */
     private record Route(S3Operation equivalent, Operation operation) {}
@@ -112,10 +113,9 @@ public final class SwiftService implements Frontend {
                     .orElseThrow(() -> new SwiftException(412, "Invalid UTF8 or contains NULL"));
             if (LOGIN.contains(path)) {
                 AccessKeys.AccessKey key = tokens.login(head.headers());
-                boolean secure = settings.secure()
-                        || head.headers().get("x-forwarded-proto").orElse("").equals("https");
-                return Routed.withFixedResponse(key.principal(), tokens.issue(key, (secure ? "https://" : "http://")
-                        + head.headers().get("host").orElse(local.getHostString() + ":" + local.getPort())));
+                String origin = settings.url().map(URI::toString).orElseGet(() -> head.headers().scheme() + "://"
+                        + head.headers().get("host").orElse(local.getHostString() + ":" + local.getPort()));
+                return Routed.withFixedResponse(key.principal(), tokens.issue(key, origin));
             }
             return switch (path) {
                 case "/info", "/info/" -> Routed.withFixedResponse(AccountPrincipal.ANONYMOUS, Capabilities.info());
@@ -148,7 +148,7 @@ public final class SwiftService implements Frontend {
         RequestContext context = new RequestContext(caller, requestId, Optional.of(client.getHostAddress()),
                 now.plus(path.object().isEmpty() ? TIMEOUT : settings.transferTimeout()),
                 new AccessRequest(List.of(), Optional.empty(), keys -> {
-                    new S3Access.Arrival(client, settings.secure(),
+                    new S3Access.Arrival(client,
                             names.store().namespaces().region(namespace, settings.region()), now)
                             .addKeys(head.headers(),
                                     keys);

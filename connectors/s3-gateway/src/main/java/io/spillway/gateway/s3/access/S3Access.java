@@ -43,19 +43,15 @@ public final class S3Access {
 
     private S3Access() {}
 
-    /** The source address, transport, region and time of a request. */
-    public record Arrival(InetAddress client, boolean secure, String region, Instant time) {
+    /** The source address, region and time of a request. */
+    public record Arrival(InetAddress client, String region, Instant time) {
         /** Adds the condition keys that a request has in any API. */
         public void addKeys(Headers headers, ConditionKeys keys) {
             keys.add("aws:CurrentTime", time);
             keys.add("aws:EpochTime", time.getEpochSecond());
             keys.add("aws:SourceIp", client.getHostAddress());
-            keys.add("aws:SecureTransport", secure);
-            if (secure) {
-                // A relayed client has at least the oldest version that any port accepts.
-                keys.add("s3:TlsVersion",
-                        headers.tlsVersion().filter(_ -> RelayedClient.of(headers).isEmpty()).orElse("1.2"));
-            }
+            keys.add("aws:SecureTransport", headers.isSecure());
+            headers.tlsVersion().ifPresent(version -> keys.add("s3:TlsVersion", version));
             keys.add("aws:RequestedRegion", region);
             headers.get("referer").ifPresent(value -> keys.add("aws:Referer", value));
             headers.get("user-agent").ifPresent(value -> keys.add("aws:UserAgent", value));

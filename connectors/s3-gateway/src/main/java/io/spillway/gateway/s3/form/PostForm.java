@@ -100,7 +100,7 @@ public final class PostForm implements BodyReader {
     }
 
     /** Turns the response of PutObject into the one that the form asks for. */
-    public S3Response respond(S3Response put, String scheme) {
+    public S3Response respond(S3Response put) {
         String etag = put.headers().getOrDefault("etag", "");
         String key = PercentCoding.encode(path.key().value());
         Optional<URI> redirect = redirect();
@@ -111,7 +111,7 @@ public final class PostForm implements BodyReader {
                             + "&etag="
                             + PercentCoding.encode(etag) + (url.length > 1 ? "#" + url[1] : ""));
         }
-        String location = scheme + "://" + request.head().headers().get("host").orElse("")
+        String location = request.head().headers().scheme() + "://" + request.head().headers().get("host").orElse("")
                 + request.head().canonicalPath().replaceFirst("/$", "") + "/" + key;
         Map<String, String> headers = put.withHeader("location", location).headers();
         return switch (fields.getOrDefault("success_action_status", "")) {

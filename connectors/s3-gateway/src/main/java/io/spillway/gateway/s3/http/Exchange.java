@@ -11,6 +11,8 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.ssl.SslHandler;
+import io.spillway.cluster.api.access.Client;
+import io.spillway.gateway.s3.access.RelayedClient;
 import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.request.Headers;
@@ -62,11 +64,32 @@ record Exchange(Channel channel, OpenConnections.Connection connection, HttpRequ
         };
     }
 
-    RequestHead parseRequestHead(String target) throws S3Exception {
+    /** Returns the original sender, if the request has come through a trusted proxy or the admin API. */
+    Client findClient(TrustedProxies proxies) {
+        return Optional.ofNullable(request.headers().get(RelayedClient.HEADER))
+                .flatMap(value -> RelayedClient.of(new Headers(List.of(Map.entry(RelayedClient.HEADER, value)))))
+                .map(relayed -> new Client(relayed.address(), relayed.secure()))
+                .orElseGet(() -> proxies.resolve(peer(), request.headers()::getAll));
+    }
+
+    private Client peer() {
+        return new Client(connection.client().getAddress(), channel.pipeline().get(SslHandler.class) != null);
+    }
+
+    RequestHead parseRequestHead(String target, Client client) throws S3Exception {
         List<Map.Entry<String, String>> entries = new ArrayList<>(request.headers().size());
         request.headers().forEach(entries::add);
-        return RequestHead.parse(request.method().name(), target,
-                new Headers(entries, Optional.ofNullable(channel.pipeline().get(SslHandler.class))
-                        .map(tls -> tls.engine().getSession().getProtocol().replace("TLSv", ""))));
+        return RequestHead.parse(request.method().name(), target, new Headers(entries, tlsVersionOf(client)));
+    }
+
+    /** The version of a client that is not the peer is unknown, and taken to be the oldest that any port accepts. */
+    private Optional<String> tlsVersionOf(Client client) {
+        if (!client.secure()) {
+            return Optional.empty();
+        }
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        return Optional.of(tls != null && client.equals(peer()) && !request.headers().contains(RelayedClient.HEADER)
+                ? tls.engine().getSession().getProtocol().replace("TLSv", "")
+                : "1.2");
     }
 }

@@ -110,11 +110,11 @@ public final class GatewayServer implements AutoCloseable {
     private volatile boolean closing;
 
     private GatewayServer(Operations operations, RequestObserver observer, InetSocketAddress address,
-            GatewayLimits limits, Optional<X509ExtendedKeyManager> certificate, Clock clock) throws IOException {
+            GatewayLimits limits, TrustedProxies proxies, Optional<X509ExtendedKeyManager> certificate, Clock clock) throws IOException {
         this.limits = limits;
-        this.open = new OpenConnections(limits.connections());
+        this.open = new OpenConnections(limits.connections(), proxies);
         this.tls = certificate.isPresent() ? Optional.of(createSslContext(certificate.get())) : Optional.empty();
-        this.runner = new RequestRunner(operations, limits, clock);
+        this.runner = new RequestRunner(operations, limits, proxies, clock);
         this.threads = Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("s3-request-", 0).factory());
         boolean epoll = Epoll.isAvailable();
         IoHandlerFactory handler = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
@@ -135,8 +135,8 @@ public final class GatewayServer implements AutoCloseable {
      * @param certificate for each handshake; without it the port speaks plain HTTP
      */
     public static GatewayServer start(Operations operations, RequestObserver observer, InetSocketAddress address,
-            GatewayLimits limits, Optional<X509ExtendedKeyManager> certificate, Clock clock) throws IOException {
-        return new GatewayServer(operations, observer, address, limits, certificate, clock);
+            GatewayLimits limits, TrustedProxies proxies, Optional<X509ExtendedKeyManager> certificate, Clock clock) throws IOException {
+        return new GatewayServer(operations, observer, address, limits, proxies, certificate, clock);
     }
 
     private static SslContext createSslContext(X509ExtendedKeyManager certificate) throws SSLException {

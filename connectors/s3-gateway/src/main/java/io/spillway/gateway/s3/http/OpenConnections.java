@@ -18,11 +18,12 @@ import io.netty.channel.Channel;
  * Idle connections therefore cannot lock other clients out. Clients reconnect automatically after an eviction.
  */
 final class OpenConnections {
-    /** Unauthenticated connections from one address may use a quarter of the limit. */
+    /** Unauthenticated connections from one address may use a quarter of the limit, unless it is a trusted proxy. */
     private static final int UNAUTHENTICATED_DIVISOR = 4;
     /** An IPv6 client controls a whole /64 network. */
     private static final int IPV6_NETWORK_BYTES = 8;
 
+    private final TrustedProxies proxies;
     private final int maxConnections;
     private final int maxUnauthenticatedPerSource;
     private final Set<Connection> open = ConcurrentHashMap.newKeySet();
@@ -74,7 +75,8 @@ final class OpenConnections {
         }
     }
 
-    OpenConnections(int maxConnections) {
+    OpenConnections(int maxConnections, TrustedProxies proxies) {
+        this.proxies = proxies;
         this.maxConnections = maxConnections;
         this.maxUnauthenticatedPerSource = Math.max(1, maxConnections / UNAUTHENTICATED_DIVISOR);
     }
@@ -93,7 +95,7 @@ final class OpenConnections {
         if (now > maxConnections && !evictLongestIdle(Connection::isUnauthenticated) && !evictLongestIdle(_ -> true)) {
             return Optional.empty();
         }
-        if (now > maxUnauthenticatedPerSource) {
+        if (now > maxUnauthenticatedPerSource && !proxies.contains(added.client.getAddress())) {
             Predicate<Connection> near = each -> each.isUnauthenticated() && each.hasSameSource(added);
             if (open.stream().filter(near).count() >= maxUnauthenticatedPerSource) {
                 evictLongestIdle(near);

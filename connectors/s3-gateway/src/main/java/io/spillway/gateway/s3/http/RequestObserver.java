@@ -1,6 +1,6 @@
 package io.spillway.gateway.s3.http;
 
-import java.net.InetSocketAddress;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -35,7 +35,7 @@ public interface RequestObserver {
      */
     record Request(String id, Optional<Principal.AccountPrincipal> caller, Optional<S3Operation> operation,
             Optional<ContainerName> bucket, Optional<ObjectKey> key, int status, Optional<Failure> failure,
-            long received, long sent, Duration duration, InetSocketAddress client, Optional<RequestHead> head) {
+            long received, long sent, Duration duration, InetAddress client, Optional<RequestHead> head) {
         public static final int NO_RESPONSE = 499;
     }
 

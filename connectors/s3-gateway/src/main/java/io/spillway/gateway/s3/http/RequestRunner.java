@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.spillway.cluster.api.access.Client;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -48,6 +49,7 @@ final class RequestRunner {
     private final GatewayServer.Operations operations;
 
     private final GatewayLimits limits;
+    private final TrustedProxies proxies;
     private final ResponseHeads commonHeads;
     private final AtomicLong requestIdCounter;
     private final FairShares slots;
@@ -56,7 +58,8 @@ final class RequestRunner {
     private final HeapBudget heapBudget = new HeapBudget(Runtime.getRuntime().maxMemory() / 4, SLOT_TIMEOUT);
     private final SiteEndpoint siteEndpoint = new SiteEndpoint(heapBudget, SLOT_TIMEOUT);
 
-    RequestRunner(GatewayServer.Operations operations, GatewayLimits limits, Clock clock) {
+    RequestRunner(GatewayServer.Operations operations, GatewayLimits limits, TrustedProxies proxies, Clock clock) {
+        this.proxies = proxies;
         this.operations = operations;
 
         this.limits = limits;
@@ -87,6 +90,7 @@ final class RequestRunner {
     /** The state of one request, from its head to the end of its response. */
     private final class RequestExecution {
         private final Exchange exchange;
+        private final Client client;
         private final Optional<Frontend> frontend;
         private final RequestObserver observer;
         private final String id = HexFormat.of().withUpperCase()
@@ -109,6 +113,7 @@ final class RequestRunner {
             this.observer = observer;
             this.heads = frontend.isPresent() ? commonHeads.of(frontend.get()) : commonHeads;
             this.exchange = exchange;
+            this.client = exchange.findClient(proxies);
             this.writer = new ResponseWriter(exchange.channel(), ClientStallDetector.begin(limits));
         }
 
@@ -150,12 +155,12 @@ final class RequestRunner {
             exchange.requireWellFormedHttp();
             if (frontend.isPresent()) {
                 return perform(frontend.get(),
-                        exchange.parseRequestHead(PercentCoding.encodeRawBytes(exchange.request().uri())));
+                        exchange.parseRequestHead(PercentCoding.encodeRawBytes(exchange.request().uri()), client));
             }
             if (isSiteRequest()) {
                 return serveSiteRequest();
             }
-            RequestHead head = exchange.parseRequestHead(exchange.request().uri());
+            RequestHead head = exchange.parseRequestHead(exchange.request().uri(), client);
             // Forms and IAM calls are read before they have a request slot.
             exchange.body().setReadAheadAllowed(false);
             if (IamEndpoint.isIamRequest(head)) {
@@ -170,15 +175,13 @@ final class RequestRunner {
                 exchange.connection().markAuthenticated();
             }
             try (HeapBudget.Share heap = heapBudget.new Share(verified.principal().account())) {
-                return perform(operations.route(verified, form.isPresent() ? form.get() : exchange.body(), heap, id,
-                        exchange.connection().client().getAddress()));
+                return perform(operations.route(verified, form.isPresent() ? form.get() : exchange.body(), heap, id, client.address()));
             }
         }
 
         private boolean perform(Frontend api, RequestHead head) throws S3Exception, ObjectStoreException, IOException {
             exchange.body().setReadAheadAllowed(false);
-            Frontend.Routed routed = api.route(head, id, (InetSocketAddress) exchange.channel().localAddress(),
-                    exchange.connection().client().getAddress());
+            Frontend.Routed routed = api.route(head, id, (InetSocketAddress) exchange.channel().localAddress(), client.address());
             AccountName account = routed.caller().account();
             heads = heads.inNamespace(routed.bucket().map(ContainerName::namespace).orElseGet(account::namespace));
             if (!routed.caller().isAnonymous()) {
@@ -204,8 +207,7 @@ final class RequestRunner {
 
         private boolean serveIam(RequestHead head) throws S3Exception, ObjectStoreException, IOException {
             try (HeapBudget.Share heap = heapBudget.new Share(IamEndpoint.HEAP_ACCOUNT)) {
-                S3Response response = operations.iam().serve(head, exchange.body(), heap, id,
-                        exchange.connection().client().getAddress());
+                S3Response response = operations.iam().serve(head, exchange.body(), heap, id, client.address());
                 if (response.status() == HttpResponseStatus.OK.code()) {
                     exchange.connection().markAuthenticated();
                 }
@@ -384,7 +386,7 @@ final class RequestRunner {
                 observer.onRequestFinished(new RequestObserver.Request(id, caller, target.map(RoutedRequest::operation),
                         target.flatMap(RoutedRequest::bucket), target.flatMap(RoutedRequest::key),
                         status, failure, exchange.body().receivedBytes(), writer.sentBytes(),
-                        Duration.ofNanos(System.nanoTime() - start), exchange.connection().client(),
+                        Duration.ofNanos(System.nanoTime() - start), client.address(),
                         target.map(RoutedRequest::head)));
             } catch (RuntimeException e) {
                 LOG.error("request {} could not be written to the request log", id, e);

@@ -22,6 +22,7 @@ import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.operation.S3Response;
 import io.spillway.gateway.s3.request.RequestHead;
 import io.spillway.gateway.s3.xml.XmlOutput;
+
 /** Decodes and verifies a request to IAM or STS, and encodes its result or error. */
 public final class IamEndpoint {
     /** The body is read before its sender is known, so all these requests share one account's part of the heap. */
@@ -41,12 +42,10 @@ public final class IamEndpoint {
 
     private final IamApi api;
     private final RequestVerifier verifier;
-    private final boolean secure;
 
-    public IamEndpoint(IamApi api, RequestVerifier verifier, boolean secure) {
+    public IamEndpoint(IamApi api, RequestVerifier verifier) {
         this.api = api;
         this.verifier = verifier;
-        this.secure = secure;
     }
 
     /** Whether this is a request of the Query protocol. No S3 operation has its shape. */
@@ -72,7 +71,7 @@ public final class IamEndpoint {
                     ? "https://sts.amazonaws.com/doc/2011-06-15/"
                     : "https://iam.amazonaws.com/doc/2010-05-08/";
             Map<String, ?> result = api
-                    .perform(new IamApi.Request(action, parameters, signer, client.getHostAddress(), secure));
+                    .perform(new IamApi.Request(action, parameters, signer, client.getHostAddress(), head.headers().isSecure()));
             XmlOutput xml = XmlOutput.inNamespace(namespace, action + "Response");
             write(xml, action + "Result", result);
             byte[] document = xml.open("ResponseMetadata").element("RequestId", requestId).bytes();

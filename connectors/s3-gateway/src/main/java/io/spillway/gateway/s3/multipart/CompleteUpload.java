@@ -24,10 +24,8 @@ import io.spillway.gateway.s3.xml.XmlOutput;
 public final class CompleteUpload {
     private final MultipartUploads uploads;
     private final RequestedClass classes;
-    private final String scheme;
 
-    public CompleteUpload(MultipartUploads uploads, RequestedClass classes, String scheme) {
-        this.scheme = scheme;
+    public CompleteUpload(MultipartUploads uploads, RequestedClass classes) {
         this.classes = classes;
         this.uploads = uploads;
     }
@@ -41,7 +39,7 @@ public final class CompleteUpload {
         classes.queueMoveForUpload(call, stat);
         XmlOutput xml = XmlOutput.inS3Namespace("CompleteMultipartUploadResult")
                 .element("Location",
-                        scheme + "://" + call.headers().get("host").orElse("") + call.request().head().canonicalPath())
+                        call.headers().scheme() + "://" + call.headers().get("host").orElse("") + call.request().head().canonicalPath())
                 .element("Bucket", call.bucket().localName())
                 .element("Key", call.key().value()).element("ETag", ObjectHeaders.quoteEtag(stat.etag()));
         for (Checksum checksum : stat.checksums()) {

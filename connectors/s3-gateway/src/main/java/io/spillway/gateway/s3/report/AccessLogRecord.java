@@ -13,6 +13,7 @@ import io.spillway.gateway.s3.http.RequestObserver;
 import io.spillway.gateway.s3.operation.S3Operation;
 import io.spillway.gateway.s3.request.PercentCoding;
 import io.spillway.gateway.s3.request.RequestHead;
+
 /** Formats a request as a line of Amazon's server access log. Unknown fields are dashes. */
 final class AccessLogRecord {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("'['dd/MMM/uuuu:HH:mm:ss Z']'", Locale.US)
@@ -31,7 +32,7 @@ final class AccessLogRecord {
         Optional<String> requester = request.caller().map(Principal.AccountPrincipal::accessKeyId);
         boolean header = head.headers().has("authorization");
         return String.join(" ", owner.value(), request.bucket().orElseThrow().localName(), TIME.format(received),
-                request.client().getAddress().getHostAddress(), requester.orElse(NONE), request.id(),
+                request.client().getHostAddress(), requester.orElse(NONE), request.id(),
                 operationName(request.operation().orElseThrow(), head.method()),
                 request.key().map(key -> PercentCoding.encodeKey(key.value())).orElse(NONE),
                 quoteField(head.method() + " " + head.canonicalPath() + (query.isEmpty() ? "" : "?" + query)

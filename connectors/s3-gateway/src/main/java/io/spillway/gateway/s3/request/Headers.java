@@ -41,7 +41,17 @@ public final class Headers {
         return text.matches("[\\w!#$%&'*+.^`|~-]+");
     }
 
-    /** Returns the connection's TLS version, such as 1.3. */
+    /** Whether the client used TLS, which a trusted proxy may have ended. */
+    public boolean isSecure() {
+        return tlsVersion.isPresent();
+    }
+
+    /** Returns the scheme of the URL that the client used. */
+    public String scheme() {
+        return isSecure() ? "https" : "http";
+    }
+
+    /** Returns the client's TLS version, such as 1.3. */
     public Optional<String> tlsVersion() {
         return tlsVersion;
     }

@@ -35,12 +35,10 @@ public final class WebsiteEndpoint {
 
     private final Containers containers;
     private final ReadObject reads;
-    private final String scheme;
 
-    public WebsiteEndpoint(Containers containers, ReadObject reads, String scheme) {
+    public WebsiteEndpoint(Containers containers, ReadObject reads) {
         this.containers = containers;
         this.reads = reads;
-        this.scheme = scheme;
     }
 
     /** Returns the bucket and key that a request addresses, if it is for a website. */
@@ -115,7 +113,7 @@ public final class WebsiteEndpoint {
         String query = call.query().canonical("");
         String host = to.findText("HostName").or(() -> call.headers().get("host")).orElseThrow();
         return S3Response.of(Integer.parseInt(to.findText("HttpRedirectCode").orElse("301"))).withHeader("location",
-                to.findText("Protocol").orElse(scheme) + "://" + host + "/" + path
+                to.findText("Protocol").orElse(call.headers().scheme()) + "://" + host + "/" + path
                         + (query.isEmpty() || path.contains("?") ? "" : "?" + query));
     }
 
