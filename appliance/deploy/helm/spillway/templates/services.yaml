@@ -18,7 +18,6 @@ metadata:
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "spillway.labels" . | nindent 4 }}
 spec:
-  sessionAffinity: ClientIP
   # The dashboard must stay reachable when no pod is ready, to show why.
   publishNotReadyAddresses: true
   selector: {{- include "spillway.selector" . | nindent 4 }}

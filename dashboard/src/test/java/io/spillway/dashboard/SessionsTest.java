@@ -2,6 +2,7 @@ package io.spillway.dashboard;
 
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.List;
 
 import io.spillway.dashboard.Sessions.Session;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,45 @@ class SessionsTest {
         }
         assertThat(sessions.find(other.id(), true)).isPresent();
         assertThat(sessions.find(first.id(), true)).isEmpty();
+    }
+
+    @Test
+    void useOnOneNodeKeepsASessionOpenOnAnother() {
+        Sessions other = new Sessions(clock);
+        sessions.onChange(other::merge);
+        Session anna = sessions.open("token", "anna", "viewer");
+        clock.pass(Sessions.IDLE_TIMEOUT.minusMinutes(1));
+        assertThat(other.find(anna.id(), true)).contains(anna);
+
+        sessions.merge(other.merge(sessions.snapshot()));
+        Sessions.Snapshot late = other.snapshot();
+        clock.pass(Sessions.IDLE_TIMEOUT);
+        assertThat(sessions.find(anna.id(), false)).contains(anna);
+
+        clock.pass(Duration.ofSeconds(1));
+        assertThat(sessions.merge(late).open()).isEmpty();
+    }
+
+    @Test
+    void aNodeThatMissedAnEndLearnsOfItAndRevivesNothing() {
+        Sessions cutOff = new Sessions(clock);
+        Session closed = sessions.open("token", "anna", "viewer");
+        Session evicted = sessions.open("token", "bert", "viewer");
+        cutOff.merge(sessions.snapshot());
+        sessions.close(closed.id());
+        for (int i = 0; i < Sessions.MAX_SESSIONS_PER_USER; i++) {
+            sessions.open("token", "bert", "viewer");
+        }
+        clock.pass(Duration.ofMinutes(1));
+        assertThat(cutOff.find(closed.id(), true)).isPresent();
+        assertThat(cutOff.find(evicted.id(), true)).isPresent();
+
+        cutOff.merge(sessions.merge(cutOff.snapshot()));
+
+        for (Sessions node : List.of(sessions, cutOff)) {
+            assertThat(node.snapshot().open()).hasSize(Sessions.MAX_SESSIONS_PER_USER)
+                    .extracting(Sessions.SessionEntry::session).doesNotContain(closed, evicted);
+        }
     }
 
     @Test

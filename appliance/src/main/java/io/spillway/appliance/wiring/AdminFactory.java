@@ -10,6 +10,7 @@ import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.admin.AdminServer;
 import io.spillway.appliance.admin.AdminServer.NodeDescription;
 import io.spillway.appliance.admin.ClusterAudit;
+import io.spillway.appliance.admin.ClusterSessions;
 import io.spillway.appliance.admin.SiteHistory;
 import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.Configuration;
@@ -21,6 +22,7 @@ import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.datadirectory.DataDirectory;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.datadirectory.RunFile;
+import io.spillway.dashboard.Sessions;
 import io.spillway.gateway.s3.S3Gateway;
 import io.spillway.gateway.s3.S3GatewayConfiguration.Tls;
 import io.spillway.membership.ClusterMembership;
@@ -91,6 +93,7 @@ final class AdminFactory {
         AdminConfiguration admin = configuration.admin();
         // Other nodes call it before this one has had a request.
         var _ = context.getBean(ClusterAudit.class);
+        ClusterSessions.start(membership, context.getBean(Sessions.class));
         try {
             AdminServer server = shutdown.add("admin port", AdminServer.start(context, admin));
             membership.forwarding().setAdminHandler(server.administration());
