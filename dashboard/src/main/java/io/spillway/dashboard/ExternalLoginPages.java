@@ -1,10 +1,12 @@
 package io.spillway.dashboard;
 
 import java.net.InetAddress;
+import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 import gg.jte.generated.precompiled.JteloggedinGenerated;
 import gg.jte.generated.precompiled.JteloginGenerated;
@@ -44,6 +46,9 @@ class ExternalLoginPages {
     private static final Logger LOG = LoggerFactory.getLogger(ExternalLoginPages.class);
     /** A login may take this long, enough for a password and a second factor. */
     private static final Duration LOGIN_TIMEOUT = Duration.ofMinutes(10);
+    /** Each unfinished login leaves a cookie, and a browser must not collect more than a request can carry. */
+    private static final int MAX_ATTEMPTS = 10;
+    private static final Pattern STATE = Pattern.compile("[?&]state=([\\w-]+)");
 
     private final ExternalLogin externalLogin;
     private final Sessions sessions;
@@ -67,14 +72,20 @@ class ExternalLoginPages {
 
     @Get("/oidc")
     @PageAccess.BeforeLogin
-    HttpResponse<?> begin() {
+    HttpResponse<?> begin(HttpRequest<?> request) {
         if (!externalLogin.offersRedirect()) {
             return notConfigured();
         }
         String attempt = sessions.randomCode();
         try {
-            return HttpResponse.seeOther(externalLogin.redirect(attempt))
-                    .cookie(loginAttemptCookie(attempt).maxAge(LOGIN_TIMEOUT));
+            URI provider = externalLogin.redirect(attempt);
+            String state = STATE.matcher(provider.toString()).results().toList().getLast().group(1);
+            MutableHttpResponse<?> response = HttpResponse.seeOther(provider)
+                    .cookie(attemptCookie(attemptCookieName(state), attempt).maxAge(LOGIN_TIMEOUT));
+            PageAccess.cookies(request).keySet().stream()
+                    .filter(name -> name.matches(attemptCookieName("[\\w-]+"))).toList().reversed().stream()
+                    .skip(MAX_ATTEMPTS - 1).forEach(oldest -> response.cookie(attemptCookie(oldest, "").maxAge(0)));
+            return response;
         } catch (IamException e) {
             return renderLoginPage(HttpStatus.BAD_GATEWAY, e.text());
         }
@@ -87,8 +98,8 @@ class ExternalLoginPages {
         if (!externalLogin.offersRedirect()) {
             return notConfigured();
         }
-        Optional<String> attempt = request.getCookies().findCookie(loginAttemptCookie("").getName())
-                .map(Cookie::getValue)
+        Optional<String> attempt = Optional.ofNullable(state)
+                .map(known -> PageAccess.cookies(request).get(attemptCookieName(known)))
                 .filter(value -> !value.isEmpty());
         if (attempt.isEmpty() || state == null || code == null) {
             String error = request.getParameters().get("error");
@@ -97,10 +108,12 @@ class ExternalLoginPages {
                         .line("%.50s: %.300s".formatted(error, request.getParameters().get("error_description"))));
             }
             return renderLoginPage(HttpStatus.BAD_REQUEST,
-                    "The login was refused, took too long, or began at another address. Log in again.");
+                    attempt.isPresent()
+                    ? "The identity provider refused the login. Log in again."
+                    : "This login was not started in this browser, took too long, or began at another address. Log in again.");
         }
         return openSession(request, () -> externalLogin.withCode(attempt.get(), state, code))
-                .cookie(loginAttemptCookie("").maxAge(0));
+                .cookie(attemptCookie(attemptCookieName(state), "").maxAge(0));
     }
 
     @Post("/ldap")
@@ -131,7 +144,7 @@ class ExternalLoginPages {
             // Browsers withhold a SameSite=Strict cookie from a redirect that began at the provider, so a page leads
             // on.
             return Visit.renderHtml(out -> JteloggedinGenerated.render(out, null))
-                    .cookie(access.sessionCookie(sessions.open(token, person.name(), person.role()).id()));
+                    .cookie(access.sessionCookie(sessions.openBesideOtherTabs(token, person.name(), person.role(), LOGIN_TIMEOUT).id()));
         } catch (IamException e) {
             throttle.recordFailure(client);
             LOG.warn("a login to the dashboard from {} was refused: {}", client.getHostAddress(), e.text());
@@ -145,9 +158,14 @@ class ExternalLoginPages {
         }
     }
 
+    /** Each login has a cookie of its own, named by its state parameter, so that several tabs can log in at once. */
+    private String attemptCookieName(String state) {
+        return access.cookieName() + "-login-" + state;
+    }
+
     /** Lax, because the browser returns from another site. */
-    private Cookie loginAttemptCookie(String attempt) {
-        return Cookie.of("spillway-login-" + api.address().getPort(), attempt).path("/login/oidc").httpOnly(true)
+    private static Cookie attemptCookie(String name, String attempt) {
+        return Cookie.of(name, attempt).path("/login/oidc").httpOnly(true)
                 .sameSite(SameSite.Lax);
     }
 

@@ -6,8 +6,12 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import java.net.URI;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import gg.jte.generated.precompiled.JteproblemGenerated;
 import io.micronaut.core.order.Ordered;
@@ -173,8 +177,17 @@ public final class PageAccess implements Ordered {
     }
 
     Optional<Session> findSession(HttpRequest<?> request, boolean userInitiated) {
-        return request.getCookies().findCookie(cookieName())
-                .flatMap(cookie -> sessions.find(cookie.getValue(), userInitiated));
+        return Optional.ofNullable(cookies(request).get(cookieName())).flatMap(id -> sessions.find(id, userInitiated));
+    }
+
+    /**
+     * Returns the cookies of all Cookie lines in the order sent, which is oldest first for one path. Other programs'
+     * cookies may be malformed, and must not hide ours.
+     */
+    static Map<String, String> cookies(HttpRequest<?> request) {
+        return request.getHeaders().getAll(HttpHeaders.COOKIE).stream().flatMap(line -> Stream.of(line.split(";", -1)))
+                .map(cookie -> cookie.strip().split("=", 2)).filter(pair -> pair.length == 2)
+                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1], (first, _) -> first, LinkedHashMap::new));
     }
 
     Cookie namespaceCookie(NamespaceName namespace) {
@@ -185,7 +198,7 @@ public final class PageAccess implements Ordered {
     /** A page sends the namespace that it shows, so that its buttons ignore a later selection in another tab. */
     private NamespaceName namespace(HttpRequest<?> request) {
         return request.getHeaders().findFirst("X-Spillway-Namespace")
-                .or(() -> request.getCookies().findCookie(cookieName() + NAMESPACE_COOKIE).map(Cookie::getValue))
+                .or(() -> Optional.ofNullable(cookies(request).get(cookieName() + NAMESPACE_COOKIE)))
                 .filter(name -> name.matches(QualifiedName.NAMESPACE)).map(NamespaceName::new)
                 .orElse(NamespaceName.DEFAULT);
     }

@@ -21,14 +21,11 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
-import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpResponse;
-import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.util.concurrent.Future;
-import io.spillway.gateway.s3.http.BoundedHeaders;
 import jakarta.inject.Singleton;
 import org.jspecify.annotations.Nullable;
 
@@ -156,11 +153,11 @@ public final class Connections implements BeanCreatedEventListener<NettyServerCu
                 return;
             }
             var _ = channel.closeFuture().addListener(_ -> removeConnection(connection));
-            // Micronaut cannot be told to bound the number of header lines.
             channel.pipeline().replace(ChannelPipelineCustomizer.HANDLER_HTTP_SERVER_CODEC,
                     ChannelPipelineCustomizer.HANDLER_HTTP_SERVER_CODEC,
-                    new HttpServerCodec(new HttpDecoderConfig().setHeadersFactory(BoundedHeaders.FACTORY)
-                            .setTrailersFactory(BoundedHeaders.FACTORY)));
+                    HeadLimits.newCodec());
+            channel.pipeline().addAfter(ChannelPipelineCustomizer.HANDLER_HTTP_SERVER_CODEC, "head-limits",
+                    new HeadLimits());
             channel.pipeline().addAfter(ChannelPipelineCustomizer.HANDLER_HTTP_SERVER_CODEC, "request-deadline",
                     new RequestDeadline(connection));
             channel.pipeline().addAfter(ChannelPipelineCustomizer.HANDLER_HTTP_SERVER_CODEC, "lingering-close",

@@ -341,6 +341,19 @@ class PagesTest {
                 .isEqualTo(403);
     }
 
+    @Test
+    void theHeadersOfASignOnProxyFitUpToAStatedLimit() throws Exception {
+        HttpRequest.Builder page = request("/targets").header("Authorization", "Negotiate " + "a".repeat(20_000))
+                .header("Cookie", "odd={\"a; b; company=" + "b".repeat(40_000) + "; " + cookie(enter(OWNER.reveal())));
+        assertThat(send(page).statusCode()).isEqualTo(200);
+
+        HttpResponse<String> refused = send(page.header("X-Forwarded-Access-Token", "c".repeat(200_000)));
+        assertThat(refused.statusCode()).isEqualTo(431);
+        assertThat(refused.body()).contains("64 KiB", "cookies");
+        assertThat(send(request("/login?" + "d".repeat(15_000))).statusCode()).isEqualTo(200);
+        assertThat(send(request("/login?" + "d".repeat(17_000))).statusCode()).isEqualTo(414);
+    }
+
     private static String api(String route) throws Exception {
         try (AdminClient client = AdminClient.at(server.address(), OWNER, Optional.empty())) {
             return client.get(route, Map.of());

@@ -1,6 +1,7 @@
 package io.spillway.system.services;
 
 import java.io.IOException;
+import java.net.CookieManager;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.http.HttpClient;
@@ -14,6 +15,7 @@ import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAPublicKey;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
@@ -191,6 +193,35 @@ final class CorporateNetworkIT {
     void aLoginTakesItsGroupsFromUserInfoOfTheSameUser() throws Exception {
         assertThat(logIn("", "{'sub':'u1','groups':['admins']}").statusCode()).as(node.output()).isLessThan(400);
         assertThat(logIn("", "{'sub':'u2','groups':['admins']}").body()).contains("No group of oidc:u1");
+    }
+
+    @Test
+    void twoTabsLogInAtOnceAndBothKeepWorking() throws Exception {
+        var cookies = new CookieManager();
+        try (HttpClient browser = HttpClient.newBuilder().cookieHandler(cookies).build()) {
+            List<String> tabs = new ArrayList<>();
+            for (int i = 0; i < 12; i++) {
+                tabs.add(visit(browser, "/login/oidc").headers().firstValue("Location").orElseThrow());
+            }
+            assertThat(cookies.getCookieStore().getCookies()).as("abandoned logins do not pile up").hasSize(10);
+
+            List<String> proofs = new ArrayList<>();
+            for (String url : tabs.subList(10, 12)) {
+                claims = "'groups':['admins'],'nonce':'" + url.replaceAll(".*nonce=([^&]*).*", "$1") + "'";
+                userInfo = "{'sub':'u1'}";
+                assertThat(visit(browser, "/login/oidc/callback?code=c&" + url.replaceAll(".*(state=[^&]*).*", "$1"))
+                        .statusCode()).isEqualTo(200);
+                proofs.add(visit(browser, "/targets").body().replaceAll("(?s).*Spillway-Proof\":\"([^\"]+).*", "$1"));
+            }
+            assertThat(browser.send(HttpRequest.newBuilder(node.admin().resolve("/logout"))
+                    .header("X-Spillway-Proof", proofs.getFirst()).POST(HttpRequest.BodyPublishers.noBody()).build(),
+                    HttpResponse.BodyHandlers.ofString()).statusCode()).as("a button of the first tab").isEqualTo(204);
+        }
+    }
+
+    private static HttpResponse<String> visit(HttpClient browser, String path) throws Exception {
+        return browser.send(HttpRequest.newBuilder(node.admin().resolve(path)).build(),
+                HttpResponse.BodyHandlers.ofString());
     }
 
     @Test

@@ -24,7 +24,7 @@ public final class BoundedHeaders extends DefaultHttpHeaders {
     };
 
     /** Clients send 10 to 30, and one more for each piece of user metadata. */
-    private static final int MAX_HEADER_LINES = 200;
+    public static final int MAX_HEADER_LINES = 200;
 
     private BoundedHeaders() {}
 
