@@ -1,6 +1,7 @@
 package io.spillway.cli.cluster;
 
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Instant;
@@ -66,7 +67,7 @@ public final class SiteCommand extends ConsoleCommand {
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             URI here = advertisedEndpoint(client.call(ClusterCalls.status()).s3());
-            boolean local = InetAddress.getByName(here.getHost()).isLoopbackAddress();
+            boolean local = resolve(here).filter(InetAddress::isLoopbackAddress).isPresent();
             answer.print(client, SiteCalls.invite(token == null ? Map.of() : Map.of("token", token)),
                     invitation -> "run this at the other site. \"second\" will be this site's name there. "
                             + (local
@@ -84,9 +85,14 @@ public final class SiteCommand extends ConsoleCommand {
     /** Returns the endpoint for other machines, replacing a wildcard address such as 0.0.0.0 with the host name. */
     private static URI advertisedEndpoint(String s3) throws UnknownHostException {
         URI here = URI.create(s3);
-        return InetAddress.getByName(here.getHost()).isAnyLocalAddress()
+        return resolve(here).filter(InetAddress::isAnyLocalAddress).isPresent()
                 ? URI.create(here.getScheme() + "://" + InetAddress.getLocalHost().getHostName() + ":" + here.getPort())
                 : here;
+    }
+
+    /** The host of a public URL may be unknown where the command runs. */
+    private static Optional<InetAddress> resolve(URI endpoint) {
+        return Optional.ofNullable(new InetSocketAddress(endpoint.getHost(), 0).getAddress());
     }
 
     @Command(name = "add", description = {
