@@ -15,11 +15,14 @@ public final class LeaderForwarding {
     static final String SITE_PATH = "/site";
     /** How long to wait for a new leader to be elected. */
     private static final Duration ELECTION_WAIT = Duration.ofSeconds(5);
+    /** After an election has failed, reads do not wait for this long, because a dashboard page makes several. */
+    private static final Duration LEADERLESS_READS = Duration.ofSeconds(30);
     private static final Duration ADMIN_TIMEOUT = Duration.ofMinutes(2);
     /** The other site's long poll returns within 20 seconds, and that site times out after a minute. */
     private static final Duration SITE_CALL_TIMEOUT = Duration.ofMinutes(1);
 
     private final ClusterMembership nodes;
+    private volatile long leaderlessUntil = System.nanoTime();
     private volatile AdminRequestHandler administration = _ -> {
         throw new RefusedCall(RefusedCall.BUSY, "this node is starting");
     };
@@ -56,7 +59,13 @@ public final class LeaderForwarding {
         while (true) {
             Optional<NodeClient> leader = nodes.routes().leaderClient();
             boolean last = System.nanoTime() - end > 0;
-            if (leader.isEmpty() && (last || nodes.cluster().member().isLeader())) {
+            if (leader.isPresent() || nodes.cluster().member().isLeader()) {
+                leaderlessUntil = System.nanoTime();
+            } else if (last) {
+                leaderlessUntil = System.nanoTime() + LEADERLESS_READS.toNanos();
+            }
+            if (leader.isEmpty() && (last || nodes.cluster().member().isLeader()
+                    || request.method().equals("GET") && System.nanoTime() - leaderlessUntil < 0)) {
                 return Optional.empty();
             }
             if (leader.isPresent()) {
