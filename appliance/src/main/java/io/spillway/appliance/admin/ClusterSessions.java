@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.dashboard.DownloadTickets;
 import io.spillway.dashboard.Sessions;
 import io.spillway.dashboard.Sessions.Snapshot;
 import io.spillway.membership.ClusterMembership;
@@ -24,6 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class ClusterSessions {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSessions.class);
     private static final String ROUTE = "/dashboard/sessions";
+    private static final String TICKET_ROUTE = "/dashboard/ticket";
     /** A node that has just hung delays a login by this much. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -36,8 +39,12 @@ public final class ClusterSessions {
         this.sessions = sessions;
     }
 
-    /** Fetches the sessions of the other nodes, and shares all changes from then on. */
-    public static void start(ClusterMembership membership, Sessions sessions) {
+    /** Fetches the sessions of the other nodes, and from then on shares all changes, and the tickets of downloads. */
+    public static void start(ClusterMembership membership, Sessions sessions, DownloadTickets tickets) {
+        membership.routes().registerText(TICKET_ROUTE, ticket -> tickets.redeemHere(ticket).orElse(""));
+        tickets.onUnknownTicket(ticket -> membership.isTogether()
+                ? membership.routes().collect(TICKET_ROUTE, ticket).stream().findAny()
+                : Optional.empty());
         var cluster = new ClusterSessions(membership, sessions);
         membership.routes().register(ROUTE, theirs -> Cbor.encode(sessions.merge(Cbor.decode(theirs, Snapshot.class))));
         membership.onHeartbeat(cluster::compareWithNextNode);
@@ -60,7 +67,8 @@ public final class ClusterSessions {
         Snapshot own = sessions.snapshot();
         List<NodeId> others = own.open().isEmpty() ? List.of() : otherNodes();
         if (!others.isEmpty()) {
-            var _ = exchange(others.get(Math.floorMod(heartbeats++ + membership.self().hashCode(), others.size())), own);
+            var _ = exchange(others.get(Math.floorMod(heartbeats++ + membership.self().hashCode(), others.size())),
+                    own);
         }
     }
 

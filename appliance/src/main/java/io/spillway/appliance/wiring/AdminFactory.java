@@ -22,6 +22,7 @@ import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.datadirectory.DataDirectory;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.datadirectory.RunFile;
+import io.spillway.dashboard.DownloadTickets;
 import io.spillway.dashboard.Sessions;
 import io.spillway.gateway.s3.S3Gateway;
 import io.spillway.gateway.s3.S3GatewayConfiguration.Tls;
@@ -93,7 +94,7 @@ final class AdminFactory {
         AdminConfiguration admin = configuration.admin();
         // Other nodes call it before this one has had a request.
         var _ = context.getBean(ClusterAudit.class);
-        ClusterSessions.start(membership, context.getBean(Sessions.class));
+        ClusterSessions.start(membership, context.getBean(Sessions.class), context.getBean(DownloadTickets.class));
         try {
             AdminServer server = shutdown.add("admin port", AdminServer.start(context, admin));
             membership.forwarding().setAdminHandler(server.administration());

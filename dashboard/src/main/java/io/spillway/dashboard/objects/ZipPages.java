@@ -1,10 +1,13 @@
 package io.spillway.dashboard.objects;
 
 import java.io.InputStream;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.micronaut.http.HttpRequest;
 import io.micronaut.http.HttpResponse;
@@ -23,23 +26,25 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.Call;
 import io.spillway.admin.call.S3Calls;
+import io.spillway.dashboard.DownloadTickets;
 import io.spillway.dashboard.PageAccess;
 import io.spillway.dashboard.PageAccess.ForTenants;
 import io.spillway.dashboard.Visit;
 
 /**
  * Downloads a selection. A browser saves only what it navigates to, and a selection does not fit a URL, so it waits
- * here in between.
+ * under a ticket in between.
  */
 @Controller("/objects/{bucket}/zip")
 @ExecuteOn(TaskExecutors.BLOCKING)
 @Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class ZipPages {
-    /** A selection is kept for only one round trip, so more than this many means that they were abandoned. */
-    private static final int MAX_WAITING = 32;
+    private final DownloadTickets tickets;
 
-    private final Map<String, Call<InputStream>> pendingDownloads = new ConcurrentHashMap<>();
+    ZipPages(DownloadTickets tickets) {
+        this.tickets = tickets;
+    }
 
     @Post
     @ForTenants
@@ -48,11 +53,8 @@ public class ZipPages {
             throws RefusedException {
         List<String> keys = selectedKeys(bucket, form, "object-");
         List<String> folders = selectedKeys(bucket, form, "folder-");
-        if (pendingDownloads.size() >= MAX_WAITING) {
-            pendingDownloads.clear();
-        }
-        String ticket = UUID.randomUUID().toString();
-        pendingDownloads.put(ticket, S3Calls.archive(bucket, Folder.of(request, bucket).directory(), keys, folders));
+        String ticket = tickets.issue(String.join("\n", encode(List.of(Folder.of(request, bucket).directory())),
+                encode(keys), encode(folders)));
         return Visit.redirectTo("/objects/" + AdminClient.encode(bucket) + "/zip/" + ticket);
     }
 
@@ -60,12 +62,24 @@ public class ZipPages {
     @ForTenants
     HttpResponse<InputStream> download(HttpRequest<?> request, @PathVariable String bucket, @PathVariable String ticket)
             throws UnreachableException, RefusedException {
-        Call<InputStream> selection = pendingDownloads.remove(ticket);
-        if (selection == null) {
-            throw new RefusedException("this download cannot be repeated; select the objects again", 404);
-        }
+        String[] lines = tickets.redeem(ticket).orElseThrow(
+                () -> new RefusedException("this download cannot be repeated; select the objects again", 404))
+                .split("\n", 3);
+        Call<InputStream> selection = S3Calls.archive(bucket, decode(lines[0]).getFirst(), decode(lines[1]),
+                decode(lines[2]));
         return HttpResponse.ok(PageAccess.currentVisit(request).open(selection)).contentType("application/zip")
                 .header("Content-Disposition", "attachment; filename=" + AdminClient.encode(bucket) + ".zip");
+    }
+
+    /** Each name follows a space, so that an empty name differs from an empty list. */
+    private static String encode(List<String> names) {
+        return names.stream().map(name -> " " + URLEncoder.encode(name, StandardCharsets.UTF_8))
+                .collect(Collectors.joining());
+    }
+
+    private static List<String> decode(String line) {
+        return Stream.of(line.split(" ", -1)).skip(1).map(name -> URLDecoder.decode(name, StandardCharsets.UTF_8))
+                .toList();
     }
 
     private static List<String> selectedKeys(String bucket, Map<String, String> form, String kind)
