@@ -109,8 +109,8 @@ class ExternalLoginPages {
             }
             return renderLoginPage(HttpStatus.BAD_REQUEST,
                     attempt.isPresent()
-                    ? "The identity provider refused the login. Log in again."
-                    : "This login was not started in this browser, took too long, or began at another address. Log in again.");
+                            ? "The identity provider refused the login. Log in again."
+                            : "This login was not started in this browser, took too long, or began at another address. Log in again.");
         }
         return openSession(request, () -> externalLogin.withCode(attempt.get(), state, code))
                 .cookie(attemptCookie(attemptCookieName(state), "").maxAge(0));
@@ -144,7 +144,8 @@ class ExternalLoginPages {
             // Browsers withhold a SameSite=Strict cookie from a redirect that began at the provider, so a page leads
             // on.
             return Visit.renderHtml(out -> JteloggedinGenerated.render(out, null))
-                    .cookie(access.sessionCookie(sessions.openBesideOtherTabs(token, person.name(), person.role(), LOGIN_TIMEOUT).id()));
+                    .cookie(access.sessionCookie(
+                            sessions.openBesideOtherTabs(token, person.name(), person.role(), LOGIN_TIMEOUT).id()));
         } catch (IamException e) {
             throttle.recordFailure(client);
             LOG.warn("a login to the dashboard from {} was refused: {}", client.getHostAddress(), e.text());

@@ -118,12 +118,16 @@ public final class AdminServer implements AutoCloseable {
         }
     }
 
-    /** Few requests come here: one event loop, and bodies that are small or refused. */
+    /**
+     * Few requests come here: one event loop, and bodies that are small or refused. The dashboard checks origins itself;
+     * Micronaut would refuse the public one whenever a proxy sends a loopback address as the host.
+     */
     static Map<String, Object> micronautProperties(HostPort listen) {
         return Map.of("micronaut.application.name", "spillway-admin", "micronaut.server.host", listen.host(),
                 "micronaut.server.port", listen.port(), "micronaut.server.max-request-size", "1MB",
                 "micronaut.serde.serialization.inclusion", "ALWAYS", "micronaut.server.netty.parent.threads", 1,
-                "micronaut.netty.event-loops.default.num-threads", 1,
+                "micronaut.netty.event-loops.default.num-threads", 1, "micronaut.server.cors.localhost-pass-through",
+                true,
                 "micronaut.netty.event-loops.default.prefer-native-transport", false);
     }
 

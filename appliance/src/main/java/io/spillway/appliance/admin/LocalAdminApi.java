@@ -72,7 +72,8 @@ public final class LocalAdminApi implements AdministrationApi, AdminRequestHandl
         if (client == null) {
             client = AdminClient.at(reachable(), secret, configuration.tls().map(Tls::certificate));
         }
-        return client.with(secret, Map.of(CLIENT_HEADER, secretPrefix + browser.address().getHostAddress(), SECURE_HEADER, Boolean.toString(browser.secure())));
+        return client.with(secret, Map.of(CLIENT_HEADER, secretPrefix + browser.address().getHostAddress(),
+                SECURE_HEADER, Boolean.toString(browser.secure())));
     }
 
     /** Executes a request forwarded by a follower. */

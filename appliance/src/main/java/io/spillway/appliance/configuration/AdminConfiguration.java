@@ -35,13 +35,15 @@ public record AdminConfiguration(HostPort address, Optional<Tls> tls, Metrics me
         return new Tls(data.toAbsolutePath().resolve("admin-tls.crt"), data.toAbsolutePath().resolve("admin-tls.key"));
     }
 
-    static AdminConfiguration from(Settings settings, Path data, ProxyConfiguration proxy) throws ConfigurationException {
+    static AdminConfiguration from(Settings settings, Path data, ProxyConfiguration proxy)
+            throws ConfigurationException {
         HostPort address = settings.get(Keys.ADMIN_ADDRESS);
         boolean remote = address.isRemote();
         Optional<Tls> given = S3Configuration.readTlsSettings(settings, Keys.ADMIN_TLS_CERTIFICATE, Keys.ADMIN_TLS_KEY);
         boolean encrypted = settings.get(Keys.ADMIN_TLS_ENABLED).orElse(remote || given.isPresent());
         return new AdminConfiguration(address,
                 encrypted ? Optional.of(given.orElse(generatedFiles(data))) : Optional.empty(),
-                settings.get(Keys.ADMIN_METRICS).orElse(remote || proxy.mayExposeAdminPort() ? Metrics.TOKEN : Metrics.OPEN));
+                settings.get(Keys.ADMIN_METRICS)
+                        .orElse(remote || proxy.mayExposeAdminPort() ? Metrics.TOKEN : Metrics.OPEN));
     }
 }

@@ -306,7 +306,8 @@ final class Keys {
 
     /** Lists all configuration keys in the order of the reference table. */
     static final List<Key<?>> ALL = Stream
-            .of(GENERAL, SsoKeys.ALL, SwiftConfiguration.KEYS, SelfServiceConfiguration.KEYS, ProxyConfiguration.KEYS).flatMap(List::stream)
+            .of(GENERAL, SsoKeys.ALL, SwiftConfiguration.KEYS, SelfServiceConfiguration.KEYS, ProxyConfiguration.KEYS)
+            .flatMap(List::stream)
             .toList();
 
     private Keys() {}

@@ -31,7 +31,7 @@ public record ProxyConfiguration(TrustedProxies trusted, Optional<URI> s3Url, Op
     private static final Key<Optional<URI>> SWIFT_URL = new Key<>("swift.url", Key.Shape.SINGLE, URL, "",
             "The public URL of the Swift port. If unset, the storage URL has the host of the login request.");
     private static final Key<Optional<URI>> ADMIN_URL = new Key<>("admin.url", Key.Shape.SINGLE, URL, "",
-            "The public URL of the dashboard, from which it accepts forms even if a proxy changes the Host header.");
+            "The public URL of the dashboard, for the links in alerts. Forms from this origin are accepted.");
     static final List<Key<?>> KEYS = List.of(TRUSTED, S3_URL, SWIFT_URL, ADMIN_URL);
 
     static ProxyConfiguration from(Settings settings) throws ConfigurationException {

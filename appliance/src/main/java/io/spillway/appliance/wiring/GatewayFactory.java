@@ -98,7 +98,8 @@ final class GatewayFactory {
         try {
             return S3Gateway.start(new S3GatewayConfiguration(address.host(), address.port(), s3.domain(), s3.region(),
                     s3.tls(), s3.presignedV2(),
-                    configuration.gatewayLimits(), s3.ownership(), configuration.encryption().customerKeysOverHttp(), configuration.proxy().trusted()),
+                    configuration.gatewayLimits(), s3.ownership(), configuration.encryption().customerKeysOverHttp(),
+                    configuration.proxy().trusted()),
                     store, keys, classes, site, iam, observer, clock);
         } catch (CertificateException e) {
             throw new StartException("s3.tls: " + e.getMessage(), e);

@@ -92,7 +92,8 @@ final class SwiftFactory {
             Listeners.warnOfPlainHttp("swift", address, secure);
             return new SwiftPort(
                     Optional.of(configuration.proxy().swiftUrl()
-                    .orElse(URI.create((secure ? "https://" : "http://") + address.withPort(port))).resolve("/auth/v1.0")));
+                            .orElse(URI.create((secure ? "https://" : "http://") + address.withPort(port)))
+                            .resolve("/auth/v1.0")));
         } catch (IOException e) {
             throw Listeners.explainBindFailure("swift.address", address, e);
         }

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.FreePorts;
 import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.system.appliance.Poll;
+import io.spillway.system.server.DebianPackages;
 import io.spillway.system.server.NotInstalled;
 import org.junit.jupiter.api.Assumptions;
 
@@ -96,25 +97,11 @@ public final class Samba implements AutoCloseable {
         server = launch();
     }
 
-    /** The packages would start a server on port 445, so a machine that has none of them gets no service from them. */
-    private static synchronized void install() throws IOException, InterruptedException {
+    private static void install() throws IOException, InterruptedException {
         Assumptions.assumeTrue(Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0),
                 () -> new NotInstalled("Samba", "its server must run as root").skipReason());
-        Process install = new ProcessBuilder("timeout", "300", "bash", "-c", """
-                packages="samba samba-vfs-modules smbclient libnss-wrapper"
-                dpkg -s $packages >/dev/null 2>&1 && exit
-                if [ ! -e /usr/sbin/policy-rc.d ]; then
-                    trap 'rm /usr/sbin/policy-rc.d' EXIT
-                    printf '#!/bin/sh\\nexit 101\\n' > /usr/sbin/policy-rc.d && chmod +x /usr/sbin/policy-rc.d
-                fi
-                [ -x /usr/sbin/smbd ] && services= || services="smbd nmbd samba-ad-dc"
-                export DEBIAN_FRONTEND=noninteractive
-                apt="apt-get -qq -y --no-install-recommends -o DPkg::Lock::Timeout=120"
-                $apt install $packages || { $apt update; $apt install $packages; } || exit
-                for service in $services; do systemctl disable $service || true; done
-                """).redirectErrorStream(true).start();
-        String output = new String(install.getInputStream().readAllBytes(), UTF_8);
-        Assumptions.assumeTrue(install.waitFor() == 0, () -> new NotInstalled("Samba", output).skipReason());
+        DebianPackages.install("/usr/sbin/smbd", "samba samba-vfs-modules smbclient libnss-wrapper",
+                "smbd nmbd samba-ad-dc");
     }
 
     private ProcessBuilder withUsers(String... command) {

@@ -186,7 +186,8 @@ final class S3Relay implements AutoCloseable {
             String body) {
         Client sender = api.clientOf(caller);
         var client = new RelayedClient(sender.address(), sender.secure());
-        var outgoing = java.net.http.HttpRequest.newBuilder(presignFor(nodeDescription.ownS3At("127.0.0.1"), key, request, TIMEOUT))
+        var outgoing = java.net.http.HttpRequest
+                .newBuilder(presignFor(nodeDescription.ownS3At("127.0.0.1"), key, request, TIMEOUT))
                 .timeout(TIMEOUT)
                 .method(request.method(), BodyPublishers.ofString(body)).header(RelayedClient.HEADER, client.header());
         stripNamespacePrefix(request).headers().forEach(outgoing::header);

@@ -68,7 +68,8 @@ public final class S3Gateway implements AutoCloseable {
             GatewayServer server = GatewayServer.start(
                     new S3Service(store, classes, verifier, configuration, site, iam, clock),
                     observer,
-                    address, configuration.limits(), configuration.proxies(), certificates.map(CertificateFiles::keyManager), clock);
+                    address, configuration.limits(), configuration.proxies(),
+                    certificates.map(CertificateFiles::keyManager), clock);
             if (certificates.isEmpty() && !server.address().getAddress().isLoopbackAddress()) {
                 LOG.warn(
                         "the S3 port {}:{} speaks plain HTTP to other machines: traffic can be read and"

@@ -110,7 +110,8 @@ public final class GatewayServer implements AutoCloseable {
     private volatile boolean closing;
 
     private GatewayServer(Operations operations, RequestObserver observer, InetSocketAddress address,
-            GatewayLimits limits, TrustedProxies proxies, Optional<X509ExtendedKeyManager> certificate, Clock clock) throws IOException {
+            GatewayLimits limits, TrustedProxies proxies, Optional<X509ExtendedKeyManager> certificate, Clock clock)
+            throws IOException {
         this.limits = limits;
         this.open = new OpenConnections(limits.connections(), proxies);
         this.tls = certificate.isPresent() ? Optional.of(createSslContext(certificate.get())) : Optional.empty();
@@ -135,7 +136,8 @@ public final class GatewayServer implements AutoCloseable {
      * @param certificate for each handshake; without it the port speaks plain HTTP
      */
     public static GatewayServer start(Operations operations, RequestObserver observer, InetSocketAddress address,
-            GatewayLimits limits, TrustedProxies proxies, Optional<X509ExtendedKeyManager> certificate, Clock clock) throws IOException {
+            GatewayLimits limits, TrustedProxies proxies, Optional<X509ExtendedKeyManager> certificate, Clock clock)
+            throws IOException {
         return new GatewayServer(operations, observer, address, limits, proxies, certificate, clock);
     }
 

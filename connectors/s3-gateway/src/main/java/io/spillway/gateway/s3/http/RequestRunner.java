@@ -175,13 +175,15 @@ final class RequestRunner {
                 exchange.connection().markAuthenticated();
             }
             try (HeapBudget.Share heap = heapBudget.new Share(verified.principal().account())) {
-                return perform(operations.route(verified, form.isPresent() ? form.get() : exchange.body(), heap, id, client.address()));
+                return perform(operations.route(verified, form.isPresent() ? form.get() : exchange.body(), heap, id,
+                        client.address()));
             }
         }
 
         private boolean perform(Frontend api, RequestHead head) throws S3Exception, ObjectStoreException, IOException {
             exchange.body().setReadAheadAllowed(false);
-            Frontend.Routed routed = api.route(head, id, (InetSocketAddress) exchange.channel().localAddress(), client.address());
+            Frontend.Routed routed = api.route(head, id, (InetSocketAddress) exchange.channel().localAddress(),
+                    client.address());
             AccountName account = routed.caller().account();
             heads = heads.inNamespace(routed.bucket().map(ContainerName::namespace).orElseGet(account::namespace));
             if (!routed.caller().isAnonymous()) {

@@ -71,7 +71,8 @@ public final class IamEndpoint {
                     ? "https://sts.amazonaws.com/doc/2011-06-15/"
                     : "https://iam.amazonaws.com/doc/2010-05-08/";
             Map<String, ?> result = api
-                    .perform(new IamApi.Request(action, parameters, signer, client.getHostAddress(), head.headers().isSecure()));
+                    .perform(new IamApi.Request(action, parameters, signer, client.getHostAddress(),
+                            head.headers().isSecure()));
             XmlOutput xml = XmlOutput.inNamespace(namespace, action + "Response");
             write(xml, action + "Result", result);
             byte[] document = xml.open("ResponseMetadata").element("RequestId", requestId).bytes();

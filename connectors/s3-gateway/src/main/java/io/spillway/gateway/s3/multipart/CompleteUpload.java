@@ -39,7 +39,8 @@ public final class CompleteUpload {
         classes.queueMoveForUpload(call, stat);
         XmlOutput xml = XmlOutput.inS3Namespace("CompleteMultipartUploadResult")
                 .element("Location",
-                        call.headers().scheme() + "://" + call.headers().get("host").orElse("") + call.request().head().canonicalPath())
+                        call.headers().scheme() + "://" + call.headers().get("host").orElse("")
+                                + call.request().head().canonicalPath())
                 .element("Bucket", call.bucket().localName())
                 .element("Key", call.key().value()).element("ETag", ObjectHeaders.quoteEtag(stat.etag()));
         for (Checksum checksum : stat.checksums()) {

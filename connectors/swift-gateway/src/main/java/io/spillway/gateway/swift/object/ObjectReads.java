@@ -101,7 +101,8 @@ public record ObjectReads(ObjectReader store, ContainerNames names) {
         }
         Optional<List<ByteRange>> ranges = wantsPart(call, stat)
                 ? Optional.of(part(call, ref, headers))
-                : call.header("range").filter(_ -> !call.isHead() && conditions(call, Manifest.hash(stat), stat).allowsRange())
+                : call.header("range")
+                        .filter(_ -> !call.isHead() && conditions(call, Manifest.hash(stat), stat).allowsRange())
                         .flatMap(range -> Ranges.parse(range, stat.size()));
         if (ranges.isEmpty()) {
             return new S3Response(200, headers, body(content, stat.size()));
