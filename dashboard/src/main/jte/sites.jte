@@ -50,9 +50,10 @@
 </div>
 @template.part.chart(chart = sites.lag())
 <section>
-<div class="title"><h2>Buckets</h2>@if(sites.isWriting())<div><button data-dialog="limit">Limit bandwidth</button> <button data-dialog="order">Change order</button> <button data-dialog="replicate">Add buckets</button></div>@endif</div>
+<div class="title"><h2>Buckets</h2>@if(sites.isWriting())<div><button data-dialog="limit">Limit bandwidth</button> <button data-dialog="order">Change order</button> <button data-dialog="replicate">Add buckets</button>@if(!sites.site().patterns().isEmpty()) <button data-dialog="deselect">Remove buckets</button>@endif</div>@endif</div>
 @if(!sites.site().patterns().isEmpty())
 <p>Selected: <code>${String.join(", ", sites.site().patterns())}</code></p>
+                @if(!sites.unmatchedPatterns().isEmpty())<p class="notice warn">No bucket matches ${Words.list(sites.unmatchedPatterns())} yet.</p>@endif
 @endif
 @if(sites.site().describeLimit().isPresent())
 <p>Bandwidth limit: <code>${sites.site().describeLimit().get()}</code></p>
@@ -68,8 +69,9 @@
 @endfor
 </tbody>
 </table>
-@endif
-@if(!sites.site().alone().isEmpty())
+            @if(sites.isFollowing())<p><small>The lag is the age of this site's recovery point, which the slowest bucket can hold back. The primary shows the lag of each bucket.</small></p>@endif
+            @endif
+            @if(!sites.site().alone().isEmpty())
 <p>Only this site has ${Words.list(sites.site().alone())}.</p>
 @endif
 @if(!sites.site().kept().isEmpty())
@@ -105,6 +107,12 @@
 <p>Existing objects are copied to ${sites.site().name()}, followed by every change, including deletions.</p>
 <label class="full">Bucket name or pattern <input name="pattern" required placeholder="raw-*"></label>
 `)
+    @if(sites.isWriting() && !sites.site().patterns().isEmpty())
+        @template.part.operatorDialog(visit = visit, id = "deselect", title = "Remove buckets from the selection", action = "/sites/buckets/remove", label = "Remove from the selection", look = "main danger", content = @`
+            <p>Its buckets are no longer replicated, unless another pattern or a policy selects them. Site ${sites.site().name()} keeps its copies, and no later change reaches them.</p>
+            <label class="full">Bucket name or pattern <select name="selected">@for(var pattern : sites.site().patterns())<option>${pattern}</option>@endfor</select></label>
+        `)
+    @endif
 <section>
       <div class="title"><h2>Settings</h2>@if(sites.isWriting() && !sites.settings().differences().isEmpty())<button data-dialog="resolve">Resolve a difference</button>@endif</div>
       <p>The secondary receives accounts, keys, policies, targets, webhooks and alert channels. What you configure there yourself stays and wins. Target credentials are ${sites.settings().sharesCredentials() ? "replicated" : "not replicated"}.</p>

@@ -35,10 +35,13 @@ import io.spillway.admin.SiteAnswer.ProvenAnswer;
 import io.spillway.admin.SiteAnswer.Role;
 import io.spillway.admin.SiteAnswer.SiteSettingsAnswer;
 import io.spillway.admin.SiteHistoryAnswer;
+import io.spillway.admin.call.AccountCalls;
 import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.SiteCalls;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.verdict.Depth;
 import io.spillway.cluster.api.verdict.SiteClaims;
+import io.spillway.policy.scope.Glob;
 
 /** Serves the page for site replication and failover. */
 @Controller("/sites")
@@ -84,8 +87,22 @@ public class SitePages {
     HttpResponse<String> replicate(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
         Visit visit = PageAccess.currentVisit(request);
-        visit.execute(SiteCalls.replicate(Stream.concat(visit.call(SiteCalls.status()).patterns().stream(),
-                Stream.of(form.getOrDefault("pattern", "").strip())).distinct().toList()));
+        String pattern = form.getOrDefault("pattern", "").strip();
+        if (!pattern.contains("*") && Stream.of(visit.call(AccountCalls.usage()))
+                .noneMatch(bucket -> NamespaceName.local(bucket.bucket()).equals(pattern))) {
+            throw new RefusedException("There is no bucket \"" + pattern
+                    + "\". Correct the name, or select future buckets with a pattern such as raw-*.", 400);
+        }
+        visit.execute(SiteCalls.replicate(Map.of("add", List.of(pattern))));
+        return Visit.reloadPage();
+    }
+
+    @Post("/buckets/remove")
+    HttpResponse<String> deselect(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.currentVisit(request);
+        visit.execute(SiteCalls.replicate(visit.call(SiteCalls.status()).patterns().stream()
+                .filter(pattern -> !pattern.equals(form.get("selected"))).toList()));
         return Visit.reloadPage();
     }
 
@@ -217,6 +234,15 @@ public class SitePages {
                 case RESTORED -> "may have newer data";
                 case ALONE, WRITES, HANDS_OVER -> "secondary, read-only";
             };
+        }
+
+        /** Returns the patterns that select none of this site's buckets. */
+        public List<String> unmatchedPatterns() {
+            List<String> names = Stream.of(site.buckets().stream().map(BucketAnswer::name).toList(), site.alone(),
+                    site.kept()).flatMap(List::stream).map(NamespaceName::local).toList();
+            return site.patterns().stream()
+                    .filter(pattern -> isWriting() && names.stream().noneMatch(new Glob(pattern)::matches))
+                    .toList();
         }
 
         public List<Late> late() {

@@ -62,6 +62,18 @@ class SitePagesTest {
                 .contains("bucket films is 16 changes and 72 s ahead", "spillway site catch-up");
     }
 
+    @Test
+    void aPatternThatSelectsNothingIsNamed() {
+        var site = new SiteAnswer(SiteAnswer.Role.WRITES, "paris", null, 1, List.of("raw-*", "rav-*"), NOW, NOW,
+                List.of(new SiteAnswer.BucketAnswer("raw-1", true, 0, 0, List.of(), true, null)), List.of(), List.of(),
+                null, 0, null, null, null, null, null, null, null, null, null);
+
+        assertThat(new Sites(site, new SiteAnswer.SiteSettingsAnswer(false, List.of(), List.of(), null),
+                new SiteHistoryAnswer(List.of(), List.of(), List.of()),
+                TimeChart.replicationLagChart(new StatisticsAnswer("hour", 10, List.of(), null, true, null, 300)), NOW)
+                .unmatchedPatterns()).containsExactly("rav-*");
+    }
+
     private static String promotionForm(SiteAnswer site) {
         return HostileNamesTest
                 .page(out -> JtepromotionGenerated.render(out, null, HostileNamesTest.VISIT, new Promotion(site, NOW)));

@@ -1,6 +1,9 @@
 package io.spillway.replication;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +16,7 @@ import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.replication.failover.SiteRoles;
 import io.spillway.replication.settings.SettingsSync;
+import io.spillway.replication.site.Intervals;
 import io.spillway.replication.site.PeerRootKeys;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.BucketProgress;
@@ -25,6 +29,9 @@ import io.spillway.replication.stream.Replicator;
 /** Puts together what {@code site status} shows. */
 record PairStatusReader(SiteContext siteContext, SiteRoles roles, Replicator replicator, AnnouncedCoverage announced,
         SettingsSync settings, SiteAssessor assessor, PeerOutageAlarm outageAlarm) {
+    /** The recovery point arrives with heartbeats, so it reaches about this age even while no change waits. */
+    private static final Duration IDLE_RECOVERY_POINT_AGE = Intervals.HEARTBEAT.multipliedBy(3);
+
     /** @param roundProblem why the last round of replication has failed */
     PairStatus read(Optional<String> roundProblem) {
         Map<String, BucketProgress> buckets = new TreeMap<>();
@@ -52,7 +59,10 @@ record PairStatusReader(SiteContext siteContext, SiteRoles roles, Replicator rep
                             + " here: spillway site remove");
                 }
                 if (progress.isPresent()) {
-                    buckets.put(name, progress.get());
+                    buckets.put(name, site.role() == Role.FOLLOWS
+                            ? progress.get()
+                                    .withLag(lagAtSecondary(stream.replicationState(container.ref()).complete()))
+                            : progress.get());
                 } else if (replicator.replicatedBuckets().isRetainedAtPeer(container.ref())) {
                     kept.add(name);
                 } else if (silent.isEmpty() && replicator.willReplicate(site, container)) {
@@ -89,5 +99,16 @@ record PairStatusReader(SiteContext siteContext, SiteRoles roles, Replicator rep
                 coverage.refused(), coverage.excluded(),
                 site.role() == Role.FOLLOWS ? assessor.describeLosses(site, settings.differences()) : List.of(),
                 new PeerRootKeys(siteContext).list(), replicator.rules().current(), blocked);
+    }
+
+    /**
+     * The secondary cannot see the changes that wait at the primary. It knows only up to when it has everything.
+     *
+     * @param bucketComplete the recovery point that came with the bucket's last changes
+     */
+    private Duration lagAtSecondary(Instant bucketComplete) {
+        Duration age = Duration.between(Collections.max(List.of(bucketComplete, roles.recoveryPoint())),
+                siteContext.clock().instant());
+        return age.compareTo(IDLE_RECOVERY_POINT_AGE) > 0 ? age : Duration.ZERO;
     }
 }

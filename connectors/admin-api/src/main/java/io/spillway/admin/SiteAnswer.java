@@ -93,7 +93,7 @@ public record SiteAnswer(Role role, @Nullable String name, @Nullable String endp
      * A replicated bucket.
      *
      * @param whole whether the secondary has received all of its entries
-     * @param lagMillis the age of the oldest unreplicated change
+     * @param lagMillis the age of the oldest unreplicated change; at the secondary, that of the recovery point
      * @param late the number of objects whose data the secondary lacks
      * @param lateObjects the first of those objects
      * @param ordered whether writes become visible in order; null from earlier releases
