@@ -35,6 +35,7 @@ import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Cohort;
 import io.spillway.cluster.api.transition.ContainerBackups;
+import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.cluster.api.transition.LocalChunks;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.TierTotals;
@@ -72,6 +73,7 @@ public final class TierStatistics {
     private final Transitions transitions;
     private final RemoteObjects remote;
     private final History history;
+    private final Expiry expiry;
     private final ContainerBackups backups;
     private final AccountKeys keys;
     private final LostObjectSources lost;
@@ -98,6 +100,7 @@ public final class TierStatistics {
         this.transitions = directory.transitions();
         this.remote = directory.objects();
         this.history = directory.history();
+        this.expiry = directory.expiry();
         this.clock = clock;
     }
 
@@ -133,7 +136,7 @@ public final class TierStatistics {
      * One target's statistics.
      *
      * @param objects the stored objects, whose size is {@code bytes}
-     * @param bytesOnlyThere the logical bytes without a local replica
+     * @param bytesOnlyThere the logical bytes without a local replica, except those of expired versions and of histories
      * @param moving objects that are queued or in transit
      * @param releasing objects whose local replicas await deletion
      * @param shredded remote-only objects whose key was destroyed
@@ -343,6 +346,23 @@ public final class TierStatistics {
                     }
                 });
         countProtectionCopies(container, live, byPolicy);
+        subtractSetAside(container, byPolicy);
+    }
+
+    /** Callers subtract the bytes in targets from a bucket's usage, which no longer has the expired versions. */
+    private void subtractSetAside(ContainerRef container, Map<String, Map<String, TargetTotals>> byPolicy)
+            throws ObjectStoreException {
+        if (byPolicy.values().stream().flatMap(moved -> moved.values().stream())
+                .noneMatch(totals -> totals.bytesOnlyThere() > 0)) {
+            return;
+        }
+        for (TierTotals.Moves moves : expiry.setAsideMoves(container)) {
+            if (moves.group().stage() == TierTotals.Stage.RELEASED) {
+                byPolicy.computeIfAbsent(moves.group().policy(), _ -> new HashMap<>()).merge(
+                        moves.group().target().orElseThrow(),
+                        new TargetTotals(0, 0, -moves.bytes(), 0, 0, 0, 0, Optional.empty()), TargetTotals::plus);
+            }
+        }
     }
 
     /** Reads a bucket's stored sums, or each of its cohorts and packs if it has none yet. */

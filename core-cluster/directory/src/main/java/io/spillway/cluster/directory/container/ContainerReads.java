@@ -224,6 +224,8 @@ public interface ContainerReads extends HistoryReads {
 
     boolean tierTotalsNeedFill();
 
+    List<TierTotals.Moves> setAsideMoves();
+
     long unpackedInlineBytes();
 
     List<Intent> openIntents(Optional<IntentId> after, int limit);

@@ -472,6 +472,11 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
     }
 
     @Override
+    public List<TierTotals.Moves> setAsideMoves() {
+        return TotalTables.sumSetAside(file);
+    }
+
+    @Override
     public List<Cohort> openCohorts(long after, int limit) {
         return Cohorts.listOpen(file, after, limit);
     }

@@ -1,7 +1,9 @@
 package io.spillway.cluster.directory.container.move;
 
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.cluster.api.transition.Cohort;
@@ -47,6 +49,22 @@ public final class TotalTables {
                 "SELECT target, versions, live, dead FROM pack_total WHERE versions>0 OR dead>0",
                 row -> new Packs(row.text(1), row.number(2), row.number(3), row.number(4)));
         return moves.size() > MAX_GROUPS ? Optional.empty() : Optional.of(new TierTotals(moves, packs));
+    }
+
+    /** Sums the moves of the versions in the table {@code expired}, which are part of the totals. */
+    public static List<Moves> sumSetAside(Database file) {
+        record Share(long cohort, long intents, long bytes) {}
+        Cohorts cohorts = new Cohorts(file);
+        Map<TierTotals.Group, Moves> sums = new HashMap<>();
+        for (Share share : file.queryAll("""
+                SELECT i.cohort, count(*), sum(v.size) FROM expired v CROSS JOIN intent i ON i.version=v.version
+                WHERE v.marked<>1 GROUP BY i.cohort""",
+                row -> new Share(row.number(1), row.number(2), row.number(3)))) {
+            TierTotals.Group group = Moves.of(cohorts.get(share.cohort)).group();
+            sums.merge(group, new Moves(group, share.intents, share.bytes),
+                    (one, other) -> new Moves(group, one.intents() + other.intents(), one.bytes() + other.bytes()));
+        }
+        return List.copyOf(sums.values());
     }
 
     public static boolean needsFill(Database file) {

@@ -8,9 +8,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Expiry;
+import io.spillway.cluster.api.transition.TierTotals;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.TieringCommand;
@@ -81,6 +83,14 @@ public final class DirectoryExpiry implements Expiry {
     @Override
     public Aside softDeletedUsage(ContainerRef container) throws ObjectStoreException {
         return router.read(container, ContainerReads::aside);
+    }
+
+    @Override
+    public List<TierTotals.Moves> setAsideMoves(ContainerRef container) throws ObjectStoreException {
+        // A node of an earlier release does not know the query.
+        return router.level().isAtLeast(FormatLevel.V27)
+                ? router.read(container, ContainerReads::setAsideMoves)
+                : List.of();
     }
 
     @Override
