@@ -7,12 +7,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 import io.micronaut.http.HttpStatus;
 import io.micronaut.http.exceptions.HttpStatusException;
+import io.spillway.admin.ActivityAnswer;
 import io.spillway.admin.AssessmentAnswer;
 import io.spillway.admin.BackgroundJobAnswer;
 import io.spillway.admin.WorkState;
@@ -60,6 +62,7 @@ final class JobView {
     private JobState state;
     private Role role = Role.OPERATOR;
     private Predicate<TransferId> meterFilter;
+    private Function<Reading, ActivityAnswer> meterAnswer = ActivityAnswers::of;
     private @Nullable Instant startedAt;
     private @Nullable Long completedCount;
     private @Nullable Long total;
@@ -188,6 +191,11 @@ final class JobView {
         return this;
     }
 
+    JobView withMeterAnswer(Function<Reading, ActivityAnswer> own) {
+        meterAnswer = own;
+        return this;
+    }
+
     JobView controlledBy(Role least) {
         role = least;
         return this;
@@ -259,7 +267,7 @@ final class JobView {
         return new BackgroundJobAnswer(id, kind, title, WorkState.of(state), startedAt, completedCount, total, unit,
                 problem, failures,
                 findings, accepted(), bytesPerSecondLimit,
-                readings.stream().filter(reading -> meterFilter.test(reading.id())).map(ActivityAnswers::of).toList(),
+                readings.stream().filter(reading -> meterFilter.test(reading.id())).map(meterAnswer).toList(),
                 AssessmentAnswer.of(assess()));
     }
 

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 
 import io.spillway.admin.TransferAnswer;
+import io.spillway.appliance.transfer.ActivityAnswers;
 import io.spillway.appliance.transfer.TransferAnswers;
 import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.api.job.JobState;
@@ -39,7 +40,7 @@ record TransferSource(TransferRequests requests) implements JobSource {
         JobView view = JobView.of(jobs, job, job.id(), now.kind(),
                 Shell.quote(now.source()) + " to " + Shell.quote(now.destination()))
                 .withAssessment(CopyAssessment.of(job, Instant.now())).withProgress(done, "object")
-                .of(now.plan().objects())
+                .of(now.plan().objects()).withMeterAnswer(reading -> ActivityAnswers.of(reading, job))
                 .addFailures(job.failedItems(), "files or objects that are missing or different")
                 .addFindings(job.state() == JobState.READY ? now.plan().warnings() : List.of());
         return job.state().isOver()

@@ -53,14 +53,16 @@ public final class TransferAnswers {
                         toObjectsAndBytes(compared, Count.DIFFERENT), toObjectsAndBytes(compared, Count.EXPIRED),
                         toObjectsAndBytes(compared, Count.EXTRA))
                 : null;
-        Volume done = toObjectsAndBytes(copy.get(Count.TOTAL).plus(new Amount(0, job.progress().bytesInFlight())));
+        Amount ahead = copy.get(Count.AHEAD);
+        Volume done = toObjectsAndBytes(copy.get(Count.TOTAL)
+                .plus(new Amount(ahead.objects(), Math.max(ahead.bytes(), job.progress().bytesInFlight()))));
         return new TransferAnswer(job.id(), job.request().kind(), job.request().source(),
                 job.request().endpoint().map(URI::toString).orElse(null), job.request().destination(),
                 job.request().account().value(), WorkState.of(job.state()),
                 TransferAnswer.Phase.valueOf(job.progress().phase().name()),
                 job.begun().toString(), job.ended().map(Instant::toString).orElse(null), job.rate(),
                 job.problem().orElse(null), toPlanAnswer(job, download),
-                new Progress(done, toObjectsAndBytes(copy, Count.COPIED), toObjectsAndBytes(copy, Count.UNCHANGED),
+                new Progress(done, toObjectsAndBytes(copy.arrived()), toObjectsAndBytes(copy, Count.UNCHANGED),
                         job.state().isOver() ? 0 : job.remaining().toSeconds()),
                 report, job.found().entrySet().stream().map(found -> new FindingCount(kebabCaseName(found.getKey()),
                         found.getKey().outcome(), found.getKey().isProblem(), found.getValue(),

@@ -2,6 +2,7 @@ package io.spillway.admin;
 
 import java.time.Instant;
 import java.util.Map;
+import java.util.Objects;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.micronaut.serde.annotation.Serdeable;
@@ -23,12 +24,14 @@ import org.jspecify.annotations.Nullable;
  *     is waiting.
  * @param limitedBy line, folder, disk, rate-limit or clients; null before it is measured
  * @param waits the share of its whole time, from 0 to 1, for which it has waited for each of those
+ * @param job the kind of an import or export job, which may also be offload or put-back; otherwise null
  */
 @Serdeable
 @JsonInclude(JsonInclude.Include.ALWAYS)
 public record ActivityAnswer(String kind, String name, String run, boolean running, Instant begun, Instant updated,
         double seconds, long objects, long bytes, long bytesPerSecond, @Nullable Long bytesLeft,
-        @Nullable Long secondsLeft, @Nullable String limitedBy, Map<String, Double> waits) {
+        @Nullable Long secondsLeft, @Nullable String limitedBy, Map<String, Double> waits,
+        @Nullable String job) {
 
     /** Whether it has bytes left and does not move them: its target is down, or it is paused or outside its window. */
     public boolean waiting() {
@@ -39,8 +42,8 @@ public record ActivityAnswer(String kind, String name, String run, boolean runni
         return switch (kind) {
             case "move" -> "requested moves to " + name;
             case "recall", "restore" -> kind + " from " + name;
-            case "evacuation", "export" -> kind + " of " + name;
-            case "backup", "import" -> kind + " to " + name;
+            case "evacuation", "export" -> Objects.requireNonNullElse(job, kind) + " of " + name;
+            case "backup", "import" -> Objects.requireNonNullElse(job, kind) + " to " + name;
             case "site" -> "replication to the second site";
             default -> kind + " " + name;
         };

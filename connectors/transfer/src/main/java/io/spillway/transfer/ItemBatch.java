@@ -86,8 +86,8 @@ public abstract class ItemBatch implements Item {
         if (members.size() > 1) {
             copyTogether();
         }
+        // A job that is being stopped still counts what the batch has stored. The throttle ends any further copy.
         for (Item member : members) {
-            throttle.throwIfStopped();
             member.copy(tally);
         }
     }

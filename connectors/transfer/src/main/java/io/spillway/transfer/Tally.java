@@ -52,7 +52,12 @@ public final class Tally {
         /** Objects whose reading back failed for a reason other than damage. */
         NOT_READ_BACK,
         /** Objects that were read back and are damaged. */
-        DAMAGED;
+        DAMAGED,
+        /**
+         * Objects that have reached the destination, and that {@link #COPIED} lacks so far, because the checkpoint has
+         * not passed them.
+         */
+        AHEAD;
 
         /** These counts have a record of their own in a stored job, which format 26 ignores. */
         public boolean isReadBack() {
@@ -65,6 +70,10 @@ public final class Tally {
 
         public Amount plus(Amount other) {
             return new Amount(objects + other.objects, bytes + other.bytes);
+        }
+
+        public Amount minus(Amount other) {
+            return new Amount(objects - other.objects, bytes - other.bytes);
         }
     }
 
@@ -86,6 +95,10 @@ public final class Tally {
 
     public void add(Count count, Amount amount) {
         amounts.merge(count, amount, Amount::plus);
+    }
+
+    public void set(Count count, Amount amount) {
+        amounts.put(count, amount);
     }
 
     public void add(Effect effect, Amount amount) {
@@ -123,6 +136,11 @@ public final class Tally {
 
     public Amount get(Count count) {
         return amounts.getOrDefault(count, Amount.NONE);
+    }
+
+    /** Returns all that a copy has stored at its destination. */
+    public Amount arrived() {
+        return get(Count.COPIED).plus(get(Count.AHEAD));
     }
 
     /** Returns what a copy has stored on the local disks. Its effects count what went straight to a target. */

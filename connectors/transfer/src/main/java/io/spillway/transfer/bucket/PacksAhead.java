@@ -15,8 +15,9 @@ import io.spillway.transfer.TransferException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the items of a copy with the uploads of their packs ahead of them. An upload counts nothing and does not
- * advance the checkpoint; the batches behind it do both, so a restart neither skips a file nor counts it twice.
+ * Lists the items of a copy with the uploads of their packs ahead of them. An upload does not advance the
+ * checkpoint, and counts its files only as ahead of it. The batches behind it count them as copied, so a restart neither
+ * skips a file nor counts it twice.
  */
 public final class PacksAhead implements Transfer.Items {
     /** The files of a window are grouped by age. Up to three windows are in memory. */
@@ -120,7 +121,9 @@ public final class PacksAhead implements Transfer.Items {
 
         @Override
         public void copy(Tally tally) throws TransferException, ObjectStoreException {
-            var _ = sendOnce();
+            Set<ObjectKey> committed = sendOnce();
+            group.files().stream().filter(file -> committed.contains(file.key()))
+                    .forEach(file -> tally.add(Tally.Count.AHEAD, file.bytes()));
         }
 
         @Override

@@ -61,6 +61,7 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
     private Instant knownRead = Instant.EPOCH;
     /** Whether the batch has committed this file. */
     private boolean stored;
+    private boolean storedInPack;
     private Optional<PacksAhead.Upload> upload = Optional.empty();
 
     ImportedFile(FolderImport job, Entry.Found entry, ObjectKey key, Optional<Tally.Effect> offloadMove) {
@@ -220,7 +221,8 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
     void awaitPack(Tally tally) throws TransferException, ObjectStoreException {
         Optional<Tally.Effect> move = upload.isPresent() ? upload.get().awaitCommit(key) : Optional.empty();
         move.ifPresent(done -> tally.add(done, new Tally.Amount(1, bytes())));
-        stored = move.isPresent();
+        storedInPack = move.isPresent();
+        stored = storedInPack;
     }
 
     void addTo(ObjectImports.Batch batch, long localBytes) throws TransferException.NoSpace, ObjectStoreException {
@@ -261,6 +263,10 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
         tally.add(Count.TOTAL, bytes());
         if (stored) {
             tally.add(Count.COPIED, bytes());
+            if (storedInPack) {
+                // The pack's upload has counted the file as ahead.
+                tally.add(Count.AHEAD, new Tally.Amount(-1, -bytes()));
+            }
             reportFindings(tally);
             return;
         }

@@ -5,10 +5,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 import io.spillway.cluster.api.job.JobRefusedException;
@@ -63,6 +65,8 @@ final class TransferRun {
     private final EarlyRuns earlyRuns;
     private final ShareTransfers.Opener shareOpener;
     private final long attemptBegun;
+    /** What has reached the destination, in any order, and also by items that were stopped halfway. */
+    private final AtomicReference<Tally.Amount> arrived;
     private Progress progress;
 
     TransferRun(JobRun<TransferJob> run, JobStore store, Transfers transfers, OffloadedShares shares, Ticker ticker,
@@ -77,6 +81,7 @@ final class TransferRun {
         this.ticker = ticker;
         this.copied = copied;
         this.progress = job.progress();
+        this.arrived = new AtomicReference<>(progress.of(Phase.COPY).get(Tally.Count.COPIED));
         this.excludes = job.request().newExcludes();
         this.earlyRuns = new EarlyRuns(job.request().offload().isPresent() ? new Tally() : progress.of(Phase.PLAN),
                 this::runEarly);
@@ -197,6 +202,8 @@ final class TransferRun {
             item.copy(tally);
             Tally.Amount copied = tally.get(Tally.Count.COPIED);
             Work.recordCompleted(copied.objects(), copied.bytes());
+        } finally {
+            arrived.accumulateAndGet(tally.arrived(), Tally.Amount::plus);
         }
     }
 
@@ -219,6 +226,7 @@ final class TransferRun {
                     step.apply(item, tally);
                 })) {
             pool.processAll(items, PUBLISH_INTERVAL, pass::add, pass::tick);
+            pass.finished = true;
         } finally {
             pass.publish();
             checkpoint();
@@ -228,6 +236,8 @@ final class TransferRun {
     /** The sums of a phase while it runs. */
     private final class Pass {
         private final Tally tally = new Tally().addAll(progress.of(progress.phase()));
+        private final Tally.Amount reachedEarlier = tally.get(Tally.Count.TOTAL).plus(tally.get(Tally.Count.AHEAD));
+        private boolean finished;
         private String cursor = progress.cursor();
         private long published = ticker.nanos();
         private long saved = ticker.nanos();
@@ -277,11 +287,21 @@ final class TransferRun {
             return Math.max(0, Math.min(left, throttle.bytesTransferred() - counted));
         }
 
+        /** What an earlier attempt has left ahead of the checkpoint counts until this one has found it again. */
+        private Tally.Amount ahead() {
+            Tally.Amount now = Objects.requireNonNull(arrived.get()).minus(tally.get(Tally.Count.COPIED));
+            Tally.Amount earlier = reachedEarlier.minus(tally.get(Tally.Count.TOTAL));
+            return !finished && earlier.objects() > now.objects() ? earlier : now;
+        }
+
         void publish() {
             long now = ticker.nanos();
             boolean advanced = !cursor.equals(progress.cursor());
             if (advanced || throttle.bytesTransferred() != passed) {
                 run.clearWait(advanced);
+            }
+            if (progress.phase() == Phase.COPY) {
+                tally.set(Tally.Count.AHEAD, ahead());
             }
             progress = progress.at(cursor, tally, Duration.ofNanos(now - published),
                     progress.phase() == Phase.COPY ? bytesInFlight() : 0);
