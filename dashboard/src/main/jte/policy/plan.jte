@@ -1,3 +1,4 @@
+@import io.spillway.admin.StatusAnswer
 @import io.spillway.admin.WorkState
 @import io.spillway.admin.BillAnswer
 @import io.spillway.admin.PlanAnswer
@@ -27,7 +28,7 @@
 <li>Rule "${rule.rule()}" holds ${Words.count(rule.holds().objects(), "object")}, ${Words.size(rule.holds().bytes())}</li>
 @endif
 @if(rule.now().objects() + rule.soon().objects() > 0)
-<li>Rule "${rule.rule()}" @if(BillAnswer.deletes(rule.action()))<strong class="alarm">deletes</strong>@elseif(rule.locks())<strong class="alarm">locks</strong>@else<strong>moves</strong>@endif @if(rule.now().objects() > 0)${Words.count(rule.now().objects(), "object")} (${Words.size(rule.now().bytes())}) at the next run${rule.soon().objects() > 0 ? ", and another " : ""}@endif@if(rule.soon().objects() > 0)${Words.count(rule.soon().objects(), "object")} (${Words.size(rule.soon().bytes())}) within 30 days@endif@if(rule.time() != null). Moving what is due takes ${rule.time().toString()}@endif</li>
+<li>Rule "${rule.rule()}" @if(BillAnswer.deletes(rule.action()))<strong class="alarm">deletes</strong>@elseif(rule.locks())<strong class="alarm">locks</strong>@else<strong>moves</strong>@endif @if(rule.now().objects() > 0)${Words.count(rule.now().objects(), "object")} (${Words.size(rule.now().bytes())}) ${BillAnswer.deletes(rule.action()) && StatusAnswer.orZero(plan.deletionsHeld()) > 0 ? "that are due now, except those that have to wait" : "at the next run"}${rule.soon().objects() > 0 ? ", and another " : ""}@endif@if(rule.soon().objects() > 0)${Words.count(rule.soon().objects(), "object")} (${Words.size(rule.soon().bytes())}) within 30 days@endif@if(rule.time() != null). Moving what is due takes ${rule.time().toString()}@endif</li>
 @endif
 @if(rule.waiting() != null && rule.waiting().objects() > 0)
 <li>Rule "${rule.rule()}" has ${Words.count(rule.waiting().objects(), "object")} (${Words.size(rule.waiting().bytes())}) <strong>waiting for the budget</strong></li>

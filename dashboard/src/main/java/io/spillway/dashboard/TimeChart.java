@@ -32,9 +32,10 @@ public record TimeChart(StatisticsAnswer history, String title, String unit, Lis
                         List.of(new Line("Imported", "series-2", Point::importedBytes),
                                 new Line("Tiered", "series-1", Point::tieredBytes))),
                 storedBytesChart(history, places)));
-        if (history.cost() != null) {
+        if (history.cost() != null && (history.cost().complete() || history.cost().monthly() > 0)) {
             charts.add(new TimeChart(history, "Storage cost per month", history.cost().currency(),
-                    List.of(new Line("All targets", "series-1", Point::monthlyCost))));
+                    List.of(new Line(history.cost().complete() ? "All targets" : "Targets with prices", "series-1",
+                            Point::monthlyCost))));
         }
         if (history.paired()) {
             charts.add(replicationLagChart(history));

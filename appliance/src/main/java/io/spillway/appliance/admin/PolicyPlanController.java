@@ -43,6 +43,7 @@ import io.spillway.policy.due.Outlook.Due;
 import io.spillway.policy.yaml.Problem;
 import io.spillway.replication.SitePair;
 import io.spillway.replication.SitePairs;
+import io.spillway.tier.plan.PolicyPlan;
 import io.spillway.tier.plan.PolicyPlan.Amount;
 import io.spillway.tier.plan.PolicyPlan.Effect;
 import io.spillway.tier.plan.PolicyPlan.PlanResult;
@@ -247,7 +248,10 @@ public class PolicyPlanController {
                 found.flatMap(PlanResult::bill).map(BillAnswers::caveats).orElse(List.of()).stream()
                         .filter(caveat -> !caveat.figure().equals("cost")).toList(),
                 AssessmentAnswer.of(CommandClaims.report(found.isPresent() && problems.isEmpty(),
-                        "the plan could not read every bucket")));
+                        "the plan could not read every bucket")),
+                found.map(done -> done.braked().stream().mapToLong(PolicyPlan.BrakedBucket::waiting).sum()
+                        + done.uncopied().stream().mapToLong(PolicyPlan.UnreplicatedObjects::objects).sum())
+                        .orElse(0L));
     }
 
     private Stream<String> problems(PlanResult found, Optional<PolicyVersion> next) {

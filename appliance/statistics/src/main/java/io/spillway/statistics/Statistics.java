@@ -116,6 +116,7 @@ public final class Statistics implements UsageSource, AutoCloseable {
                     Math.max(0, view.status().accounts().stream().mapToLong(AccountUsage::bytes).sum() - away));
         }
         count.flatMap(counted -> StorageCost.of(counted, prices))
+                .filter(cost -> cost.monthly().complete() || cost.monthly().amount() > 0)
                 .ifPresent(cost -> values.put(Sample.COST, cost.monthly().amount()));
         lag().ifPresent(seconds -> values.put(Sample.LAG, seconds));
         return values;

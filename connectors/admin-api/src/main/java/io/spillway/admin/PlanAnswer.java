@@ -18,13 +18,20 @@ import org.jspecify.annotations.Nullable;
  * @param looked the objects scanned so far
  * @param warnings what to review before applying
  * @param finishes when all objects that are due now will have moved
+ * @param deletionsHeld due objects that the brake or a missing site replica keeps; null from earlier releases
  */
 @Serdeable
 public record PlanAnswer(String plan, String policy, @Nullable Long version, @Nullable Long next,
         @Nullable String runs, WorkState state, @Nullable String problem, long looked, List<String> gained,
         List<String> lost, List<String> kept, List<RulePlan> rules, Volume holdsEnding, Volume movesEnding,
         List<ObjectEffect> examples, List<String> problems, List<String> warnings, @Nullable Instant finishes,
-        List<Caveat> caveats, @Nullable AssessmentAnswer assessment) {
+        List<Caveat> caveats, @Nullable AssessmentAnswer assessment, @Nullable Long deletionsHeld) {
+    /** Returns how many objects the next run deletes, which may be fewer than are due. */
+    public long deletedAtNextRun() {
+        return rules.stream().filter(rule -> BillAnswer.deletes(rule.action())).mapToLong(rule -> rule.now().objects())
+                .sum() - StatusAnswer.orZero(deletionsHeld);
+    }
+
     /** What a person has to confirm about the policy's locks; empty if it sets none. */
     public Optional<String> irreversible() {
         List<RulePlan> locking = rules.stream().filter(RulePlan::locks).toList();

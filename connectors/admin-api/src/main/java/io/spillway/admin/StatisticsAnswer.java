@@ -26,6 +26,7 @@ public record StatisticsAnswer(String range, long stepSeconds, List<Point> point
      * @param reads GET and HEAD requests
      * @param localBytes null until a new leader has counted the objects in targets
      * @param targetBytes by target, of objects that have no local copy
+     * @param monthlyCost of the targets that have prices; null if only others hold data
      */
     @Serdeable
     @JsonInclude(JsonInclude.Include.ALWAYS)

@@ -206,14 +206,15 @@ public class EditorPage {
         PlanAnswer plan = visit.call(PolicyCalls.plan(id));
         String price = bill == null || bill.isEmpty()
                 ? ""
-                : formatOneOffCost(visit.call(PolicyCalls.simulation(bill)));
+                : formatCost(visit.call(PolicyCalls.simulation(bill)));
         return Visit.renderHtml(out -> JteplanGenerated.render(out, null, visit, plan, price));
     }
 
-    /** Returns the formatted one-off cost of the moves, or an empty string if it is unknown. */
-    private static String formatOneOffCost(BillAnswer bill) {
+    /** Returns the two sums that the bill shows, or an empty string if they are unknown. */
+    private static String formatCost(BillAnswer bill) {
         return bill.state() == WorkState.DONE && bill.total().complete() && bill.moved().objects() > 0
-                ? Words.money(bill.total().oneOff(), bill.currency(), true)
+                ? Words.money(bill.total().oneOff(), bill.currency(), true) + " once and "
+                        + Words.money(bill.total().months().getLast(), bill.currency(), true) + " a month"
                 : "";
     }
 
@@ -252,10 +253,9 @@ public class EditorPage {
         if (plan.next() == null) {
             return "Remove this policy";
         }
-        Map<Boolean, Long> due = plan.rules().stream().filter(rule -> !rule.locks()).collect(Collectors.partitioningBy(
-                rule -> BillAnswer.deletes(rule.action()), Collectors.summingLong(rule -> rule.now().objects())));
-        long deleted = due.getOrDefault(true, 0L);
-        long moved = due.getOrDefault(false, 0L);
+        long deleted = plan.deletedAtNextRun();
+        long moved = plan.rules().stream().filter(rule -> !rule.locks() && !BillAnswer.deletes(rule.action()))
+                .mapToLong(rule -> rule.now().objects()).sum();
         List<String> effects = new ArrayList<>();
         if (deletesObjects(plan)) {
             effects.add(deleted == 0
@@ -267,7 +267,7 @@ public class EditorPage {
             effects.add("move " + Words.count(moved, "object") + " at the next run");
         }
         if (!price.isEmpty()) {
-            effects.add("for " + price + " within a year");
+            effects.add("for " + price);
         }
         return effects.isEmpty() ? "Apply policy" : "Apply policy: " + String.join(", ", effects);
     }
