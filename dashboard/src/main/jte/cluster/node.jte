@@ -25,7 +25,7 @@
 @if(disk.mark() != null)
 <button class="quiet" hx-post="/nodes/${disk.volume()}/unlocked">Return disk to service</button>
 @else
-<button class="quiet" hx-post="/nodes/${disk.volume()}/draining" hx-confirm="Drain ${disk.folder()}? It gets no new data, and its chunks move to other disks. You can undo this.">Drain disk</button>
+<button class="quiet" hx-post="/nodes/${disk.volume()}/draining" hx-confirm="Drain ${disk.folder()}? It gets no new data, and its chunks move to other disks. ${nodes.services().describeWritesWithout(disk.volume())} You can undo this.">Drain disk</button>
 @endif
 @if(disk.reading() == 0 && disk.mark() != io.spillway.admin.ServicesAnswer.ServiceMark.LOST)
 <button class="quiet danger" hx-post="/nodes/${disk.volume()}/lost" hx-confirm="Declare ${disk.folder()} lost? Its chunks are rebuilt on other disks. Data stored only on it is lost.">Declare lost</button>
@@ -47,10 +47,12 @@
 </div>
 @if(nodes.isOnline(node))
 @template.part.operatorDialog(visit = visit, id = "lock-" + node.node(), title = "Lock " + nodes.address(node), action = "/nodes/" + node.node() + "/locked", label = "Lock for maintenance", content = @`
-<p>Its data stays, and new data goes elsewhere. Load balancers are told to avoid it, and it gives up the leadership. You can undo this.</p>
+<p>Its data stays. Load balancers are told to avoid it, and it gives up the leadership. You can undo this.</p>
+                <p class="${nodes.services().writeTolerance(node.node()) < 0 ? "notice bad" : null}">${nodes.services().describeWritesWithout(node.node())}</p>
 `)
 @template.part.operatorDialog(visit = visit, id = "drain-" + node.node(), title = "Drain " + nodes.address(node), action = "/nodes/" + node.node() + "/draining", label = "Drain node", content = @`
 <p>It gets no new data, and its chunks move to other nodes as their number and free space allow. It stays in the quorum. You can undo this.</p>
+                <p class="${nodes.services().writeTolerance(node.node()) < 0 ? "notice bad" : null}">${nodes.services().describeWritesWithout(node.node())}</p>
 `)
 @template.part.operatorDialog(visit = visit, id = "remove-" + node.node(), title = "Remove " + nodes.address(node), action = "/nodes/" + node.node() + "/decommissioned", label = "Drain and remove", look = "main danger", content = @`
 <p>It leaves the cluster once its chunks have moved to other nodes. No data is lost.</p>

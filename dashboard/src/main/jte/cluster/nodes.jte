@@ -8,7 +8,7 @@
 <div class="title"><h1>Cluster</h1><div class="deeds"><a href="/nodes/salvage">Salvage a lost bucket</a><button class="main" data-dialog="add">Add node</button></div></div>
 <div class="answer" id="answer" aria-live="polite"></div>
 <div id="now" hx-get="/nodes?refresh" hx-trigger="news, every 5s" hx-select="#now" hx-swap="outerHTML" hx-disinherit="*">
-<p class="${nodes.online() < nodes.services().nodes().size() ? "notice bad" : "muted"}">${Words.count(nodes.online(), "node")} online. ${nodes.outlook()}</p>
+<p class="${nodes.online() < nodes.services().nodes().size() || nodes.services().writeTolerance() < 0 ? "notice bad" : "muted"}">${Words.count(nodes.online(), "node")} online. ${nodes.outlook()}</p>
 @for(var single : nodes.single().stream().toList())
 <p class="notice warn">${single}</p>
 @endfor

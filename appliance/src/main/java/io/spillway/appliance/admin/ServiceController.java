@@ -35,6 +35,8 @@ import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.conscience.Conscience.VolumeScore;
 import io.spillway.cluster.conscience.Mark;
+import io.spillway.cluster.placement.DataSecurity;
+import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.cluster.upkeep.Job;
 import io.spillway.cluster.upkeep.Repair;
 import io.spillway.membership.ClusterMembership;
@@ -64,7 +66,17 @@ class ServiceController {
                 .sorted(Comparator.comparing(NodeService::node)).toList(),
                 own.conscience().scores().stream().map(volume -> toVolumeAnswer(volume, own.conscience(), looked))
                         .sorted(Comparator.comparing(VolumeService::node).thenComparing(VolumeService::volume))
-                        .toList());
+                        .toList(),
+                writeQuorum(own));
+    }
+
+    private static ServicesAnswer.WriteQuorum writeQuorum(ClusterNode own) {
+        int nodes = own.conscience().nodeCount();
+        StoragePolicies policies = own.storagePolicies();
+        DataSecurity security = policies.find(policies.defaultForNodeCount(nodes)).orElseThrow().security();
+        return nodes > 1
+                ? new ServicesAnswer.WriteQuorum(security.writeQuorum(), security.maxFilesPerNode())
+                : new ServicesAnswer.WriteQuorum(security.volumes(), security.volumes());
     }
 
     @Nullable

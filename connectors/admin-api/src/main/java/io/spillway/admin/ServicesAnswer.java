@@ -3,17 +3,58 @@ package io.spillway.admin;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes and their volumes, with scores from 0 (avoided) to 100, and why they have them. */
+/**
+ * Nodes and their volumes, with scores from 0 (avoided) to 100, and why they have them.
+ *
+ * @param writeQuorum null from earlier releases
+ */
 @Serdeable
-public record ServicesAnswer(List<NodeService> nodes, List<VolumeService> volumes) {
+public record ServicesAnswer(List<NodeService> nodes, List<VolumeService> volumes, @Nullable WriteQuorum writeQuorum) {
     public ServicesAnswer {
         nodes = List.copyOf(nodes);
         volumes = List.copyOf(volumes);
+    }
+
+    /** A write by the default storage policy needs so many {@code volumes}, and at most {@code perNode} of one node. */
+    @Serdeable
+    public record WriteQuorum(int volumes, int perNode) {}
+
+    /**
+     * Returns how many more nodes may fail before uploads stop, or -1 if they have stopped.
+     *
+     * @param without nodes or volumes that count as locked
+     */
+    public int writeTolerance(String... without) {
+        if (writeQuorum == null) {
+            return nodes.size();
+        }
+        List<String> locked = List.of(without);
+        List<Long> offered = volumes.stream()
+                .filter(one -> one.writing > 0 && !locked.contains(one.node) && !locked.contains(one.volume))
+                .collect(Collectors.groupingBy(VolumeService::node, Collectors.counting())).values().stream()
+                .map(count -> Math.min(count, writeQuorum.perNode)).sorted().toList();
+        // In the worst case, the nodes that offer the most volumes fail first.
+        long sum = 0;
+        for (int kept = 1; kept <= offered.size(); kept++) {
+            sum += offered.get(kept - 1);
+            if (sum >= writeQuorum.volumes) {
+                return offered.size() - kept;
+            }
+        }
+        return -1;
+    }
+
+    /** Describes where new data goes while these nodes or volumes take none. */
+    public String describeWritesWithout(String... ids) {
+        return writeTolerance(ids) < 0
+                ? "UPLOADS FAIL with 507, because too few nodes and disks take new data for the default storage policy."
+                : "New data goes elsewhere.";
     }
 
     /** What an operator has set for a node or volume. */

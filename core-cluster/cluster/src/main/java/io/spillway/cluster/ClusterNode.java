@@ -54,6 +54,7 @@ import io.spillway.cluster.encryption.EncryptionSettings;
 import io.spillway.cluster.encryption.ObjectEncryption;
 import io.spillway.cluster.erasure.StripeBuffers;
 import io.spillway.cluster.link.NodeCall;
+import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.cluster.salvage.Salvages;
 import io.spillway.cluster.store.ArrivingChunks;
 import io.spillway.cluster.store.ClusterObjectStore;
@@ -110,6 +111,7 @@ public final class ClusterNode implements AutoCloseable {
 
     private final ResourceStack resources;
     private final Conscience conscience;
+    private final StoragePolicies storagePolicies;
     private final DirectoryEngine directory;
     private final ReadTracker notes;
     private final RestoreEvents restoreEvents;
@@ -179,6 +181,7 @@ public final class ClusterNode implements AutoCloseable {
             throws ChunkException.VolumeRefused, IOException {
         this.resources = resources;
         ClusterConfiguration.Storage storage = configuration.storage();
+        storagePolicies = storage.policies();
         readBuffers = new BlockBuffers(configuration.profile().readBuffers(), BUFFER_TIMEOUT);
         List<ChunkVolume> volumes = new ArrayList<>();
         Map<VolumeId, Set<String>> slots = new HashMap<>();
@@ -444,6 +447,10 @@ public final class ClusterNode implements AutoCloseable {
     /** The volumes and their scores. */
     public Conscience conscience() {
         return conscience;
+    }
+
+    public StoragePolicies storagePolicies() {
+        return storagePolicies;
     }
 
     public RegistryDirectory registry() {

@@ -119,14 +119,24 @@ public class NodePages {
 
         /** Describes the effect of further node failures. */
         public String outlook() {
+            int writers = services.writeTolerance();
             if (cluster.outlook().isPresent()) {
-                return cluster.outlook().get();
+                return cluster.outlook().get() + (writers < 0
+                        ? " " + services.describeWritesWithout()
+                        : writers == 0 ? " Uploads can stop if one more node fails." : "");
             }
             int all = Math.max(1, cluster.nodes().size());
             long more = (all - 1) / 2
                     - cluster.nodes().stream().filter(node -> !node.answers() || node.copying()).count();
             if (more > 0) {
                 more = Math.max(0, more - cluster.nodes().stream().filter(ClusterAnswer.NodeAnswer::stalled).count());
+            }
+            if (more >= 0 && writers < 0) {
+                return services.describeWritesWithout();
+            }
+            if (more > writers) {
+                return "If " + (writers == 0 ? "one more fails" : writers + 1 + " more fail")
+                        + ", uploads can stop, because too few nodes take new data.";
             }
             if (all == 1) {
                 return "If it is lost, service stops until it is restored. Three nodes tolerate the failure of one.";

@@ -118,9 +118,12 @@ abstract class ServiceVerbs extends ConsoleCommand {
     private int changeServiceState(String id, Call<ServicesAnswer> call, ApplianceOptions appliance, String done)
             throws Exception {
         try (AdminClient client = appliance.connect()) {
-            ServicesAnswer _ = mark(client, id, call);
+            ServicesAnswer services = mark(client, id, call);
+            out().println(Paragraph.of(done).strip());
+            if (services.writeTolerance() < 0) {
+                out().print(Paragraph.of(services.describeWritesWithout()));
+            }
         }
-        out().println(Paragraph.of(done).strip());
         return ExitCode.DONE;
     }
 
