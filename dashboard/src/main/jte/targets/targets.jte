@@ -1,6 +1,7 @@
 @import io.spillway.admin.TargetState
 @import io.spillway.admin.StatusAnswer
 @import io.spillway.admin.LineAnswer
+@import io.spillway.admin.WorkState
 @import io.spillway.dashboard.targets.TargetPages.Targets
 @import io.spillway.dashboard.Visit
 @import io.spillway.dashboard.Words
@@ -19,7 +20,7 @@
 @for(var row : targets.rows())
 !{var name = row.target().name(); var holds = row.holds(); var hasKeys = !row.target().type().equals("directory") && visit.hasRole("operator");}
 <section class="target">
-<div class="title"><h2>@template.part.swatch(places = targets.places(), target = name) ${name} <span class="badge ${row.isInService() ? "good" : "bad"}">${row.isInService() ? Words.capitalize(row.target().describeState()) : "Needs attention"}</span></h2><p class="key">${row.target().where()}</p></div>
+<div class="title"><h2>@template.part.swatch(places = targets.places(), target = name) ${name} <span class="badge ${row.needsAttention() ? "bad" : row.alarms().isEmpty() ? "good" : "warn"}">${row.needsAttention() ? "Needs attention" : Words.capitalize(row.target().describeState())}</span></h2><p class="key">${row.target().where()}</p></div>
 @template.part.alarms(alarms = row.alarms())
 @if(row.target().awaitsRecoveryKey())<p class="notice warn">Local copies stay and offloads wait until you <a href="/targets/recovery-key">confirm the key</a>.</p>@endif
 @if(row.isContested())
@@ -37,7 +38,10 @@
 <div><dt>Moved today</dt><dd>${Words.size(holds.bytesToday())}</dd><dd class="muted">${Words.count(holds.movedToday(), "move")}@if(StatusAnswer.orZero(holds.waiting()) > 0), <a href="/work">${Words.count(StatusAnswer.orZero(holds.waiting()))} queued</a>@endif</dd></div>
 <div><dt>Last backup</dt><dd>@if(holds.lastBackup() == null && !targets.counted())Unknown@else@template.part.time(at = holds.lastBackup())@endif</dd><dd class="muted">next: @template.part.time(at = holds.nextBackup())</dd></div>
 <div><dt>Restore check passed</dt><dd>@template.part.time(at = holds.lastRestoreCheck())</dd></div>
-<div><dt>Requests since startup</dt><dd>${Words.count(row.target().calls())}</dd><dd class="muted">${Words.count(row.target().failedCalls())} failed</dd></div>
+@for(var audit : row.audit().stream().toList())
+                <div><dt>Last audit</dt>@if(audit.state() == WorkState.DONE && audit.assessment() != null)<dd>@template.part.time(at = audit.ended())</dd><dd class="${audit.assessment().holds() ? "muted" : "alarm"}">${Words.capitalize(audit.assessment().headline())}</dd>@else<dd>${audit.state() == WorkState.NONE ? "never" : audit.state().label()}</dd><dd class="muted">${audit.problem()}</dd>@endif</div>
+            @endfor
+            <div><dt>Requests since startup</dt><dd>${Words.count(row.target().calls())}</dd><dd class="muted">${Words.count(row.target().failedCalls())} failed</dd></div>
 </dl>
 <details class="target-details"><summary>Details</summary>
 <dl class="facts">

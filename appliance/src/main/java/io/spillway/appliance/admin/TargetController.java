@@ -32,9 +32,11 @@ import io.spillway.cloud.api.MeteredCloudStore.CloudUsage;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.alarm.AlarmNotice;
 import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.keys.RecoveryKey;
@@ -225,6 +227,18 @@ public class TargetController {
         return toAnswer(target, Optional.empty());
     }
 
+    /** A target can answer every request and still lack objects or backups. */
+    private Optional<String> describeCriticalAlarms(TargetDescription target) {
+        long critical = engine.alarms().stream()
+                .filter(alarm -> AlarmNotice.of(alarm).severity() == AlarmNotice.Severity.CRITICAL
+                        && AlarmSubject.concernsTarget(alarm.subject(), target.record().name()))
+                .count();
+        return critical == 0
+                ? Optional.empty()
+                : Optional.of(StatusController.stateOf(target, /* alarmed= */ false, Optional.empty()) + ", with "
+                        + Plural.count(critical, "critical alarm"));
+    }
+
     private TargetAnswer toAnswer(TargetDescription target, Optional<String> recoveryKey) {
         Optional<OpenTargets.Use> use = targets.clusterUsage(target.record().name());
         CloudUsage usage = use.map(OpenTargets.Use::calls).orElse(new CloudUsage(Map.of()));
@@ -238,7 +252,7 @@ public class TargetController {
                 StatusController.stateOf(target, alarm.isPresent(), silentSince),
                 alarm.or(() -> silentSince
                         .map(since -> "does not answer since " + since.truncatedTo(ChronoUnit.SECONDS)))
-                        .or(target::evacuationText).orElse(null),
+                        .or(target::evacuationText).or(() -> describeCriticalAlarms(target)).orElse(null),
                 target.layout(),
                 target.packs().bytes(), target.packs().objects(),
                 target.encryption().toString(), target.compression(), target.accounts(),

@@ -3,6 +3,7 @@ package io.spillway.dashboard.targets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -35,6 +36,7 @@ import io.spillway.admin.TargetAnswer;
 import io.spillway.admin.TargetAuditAnswer;
 import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.TargetCalls;
+import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.verdict.Depth;
 import io.spillway.dashboard.PageAccess;
@@ -55,13 +57,14 @@ public class TargetPages {
     HttpResponse<String> targets(HttpRequest<?> request) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.currentVisit(request);
         StatusAnswer status = visit.call(ClusterCalls.status());
+        List<TargetAuditAnswer> audits = List.of(visit.call(TargetCalls.audits()));
         List<Row> rows = new ArrayList<>();
         for (TargetAnswer target : visit.call(TargetCalls.list())) {
             status.targets().stream().filter(holds -> holds.target().equals(target.name()))
                     .forEach(holds -> rows.add(new Row(target, holds,
                             status.alarms().stream().filter(
-                                    alarm -> alarm.subject().matches("(.* )?target " + Pattern.quote(target.name())))
-                                    .toList())));
+                                    alarm -> AlarmSubject.concernsTarget(alarm.subject(), target.name())).toList(),
+                            audits.stream().filter(audit -> isOf(audit, target.name())).findFirst())));
         }
         Targets targets = new Targets(rows, new Places(rows.stream().map(row -> row.target().name()).toList()),
                 status.counted() != null);
@@ -164,14 +167,27 @@ public class TargetPages {
     HttpResponse<String> lastAudit(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
         TargetAuditAnswer last = Stream.of(PageAccess.currentVisit(request).call(TargetCalls.audits()))
-                .filter(audit -> NamespaceName.local(audit.target()).equals(NamespaceName.local(name))).findFirst()
+                .filter(audit -> isOf(audit, name)).findFirst()
                 .orElseThrow(() -> new RefusedException(
                         "target " + name + " is not audited here; see the site that owns it"));
         return Visit.renderHtml(out -> JteauditGenerated.render(out, null, name, last));
     }
 
-    /** A target, and what it holds. */
-    public record Row(TargetAnswer target, StatusAnswer.Target holds, List<StatusAnswer.Warning> alarms) {
+    private static boolean isOf(TargetAuditAnswer audit, String target) {
+        return NamespaceName.local(audit.target()).equals(NamespaceName.local(target));
+    }
+
+    /**
+     * A target, and what it holds.
+     *
+     * @param audit the current or last one; empty if another site audits the target
+     */
+    public record Row(TargetAnswer target, StatusAnswer.Target holds, List<StatusAnswer.Warning> alarms,
+            Optional<TargetAuditAnswer> audit) {
+        public boolean needsAttention() {
+            return !isInService() || alarms.stream().anyMatch(alarm -> "critical".equals(alarm.severity()));
+        }
+
         /** Returns whether another copy of this appliance uses the target. */
         public boolean isContested() {
             return alarms.stream().anyMatch(alarm -> alarm.subject().matches("(timeline of|second writer in) .*"));

@@ -4,7 +4,9 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -20,8 +22,10 @@ import org.slf4j.LoggerFactory;
  * skip nor repeat one. One backup makes up for any number of missed ones.
  */
 public final class BackupSchedule {
-    /** The delay after a failed backup, unless the backup interval is shorter. */
-    private static final Duration RETRY_DELAY = Duration.ofHours(1);
+    /** The delay after a failed backup. It doubles with each further failure. */
+    private static final Duration FIRST_RETRY_DELAY = Duration.ofMinutes(1);
+    /** The longest delay, and that after a cancelled backup, unless the backup interval is shorter. */
+    private static final Duration MAX_RETRY_DELAY = Duration.ofHours(1);
     private static final RowCodec<Instant> LAST_BACKUP_ROWS = RowLayout.LAST_BACKUP.ofTime();
     private static final RowCodec<Instant> FIRST_SEEN_ROWS = RowLayout.TARGET_SEEN.ofTime();
     private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
@@ -31,7 +35,9 @@ public final class BackupSchedule {
     private final Clock clock;
     /** Targets that were first seen since the start. */
     private final Map<String, Instant> seen = new HashMap<>();
-    private final Map<String, Instant> retries = new HashMap<>();
+    private final Map<String, Retry> retries = new HashMap<>();
+
+    private record Retry(Instant at, Duration delay) {}
 
     /**
      * When a target had its last whole backup, and when the next is due.
@@ -64,8 +70,8 @@ public final class BackupSchedule {
         Instant now = now();
         // A time in the future comes from a clock that was set back, and is ignored.
         Instant next = from.isAfter(now) ? now : from.plus(interval);
-        Instant retry = retries.getOrDefault(target, next);
-        return new BackupTimes(last, retry.isAfter(next) && !retry.isAfter(now.plus(RETRY_DELAY)) ? retry : next);
+        return new BackupTimes(last, Optional.ofNullable(retries.get(target)).map(Retry::at)
+                .filter(retry -> !retry.isAfter(now.plus(MAX_RETRY_DELAY))).orElse(next));
     }
 
     /** How old the last whole backup is; without one, how long the target is known. */
@@ -89,8 +95,22 @@ public final class BackupSchedule {
         saveTime(LAST_BACKUP_ROWS, target, begun.truncatedTo(ChronoUnit.SECONDS));
     }
 
+    /** Schedules a retry, also of a manual backup, because only a complete backup ends the alarm of a failed one. */
     synchronized void recordFailure(String target) {
-        retries.put(target, now().plus(interval.compareTo(RETRY_DELAY) < 0 ? interval : RETRY_DELAY));
+        Retry earlier = retries.get(target);
+        retryAfter(target, earlier == null ? FIRST_RETRY_DELAY : earlier.delay.multipliedBy(2));
+    }
+
+    /** Postpones a backup that is due, so that it does not start again at once. */
+    synchronized void recordCancellation(String target) {
+        if (isDue(target)) {
+            retryAfter(target, MAX_RETRY_DELAY);
+        }
+    }
+
+    private void retryAfter(String target, Duration wanted) {
+        Duration delay = Collections.min(List.of(wanted, MAX_RETRY_DELAY, interval));
+        retries.put(target, new Retry(now().plus(delay), delay));
     }
 
     private void saveTime(RowCodec<Instant> rows, String target, Instant time) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
@@ -206,6 +207,7 @@ public final class BackupScheduler extends JobRunner<BackupRun> {
         BackupReport report;
         Optional<String> failedCheck;
         boolean complete = false;
+        boolean cancelled = false;
         try (var _ = TransferMeters.NODE.of(new TransferId(TransferId.Kind.BACKUP, target, run.job().id()))
                 .begin(Work.Point.UPLOAD)) {
             report = engine.backUp(target, soFar -> {
@@ -215,9 +217,14 @@ public final class BackupScheduler extends JobRunner<BackupRun> {
                     "target " + target + " cannot be opened now; spillway target list shows why"));
             complete = report.isComplete();
             failedCheck = complete ? check.run(target, now) : Optional.empty();
+        } catch (CancellationException e) {
+            cancelled = true;
+            throw e;
         } finally {
             if (complete) {
                 schedule.recordSuccess(target, now);
+            } else if (cancelled) {
+                schedule.recordCancellation(target);
             } else {
                 schedule.recordFailure(target);
             }

@@ -46,18 +46,32 @@ class BackupScheduleTest {
         BackupSchedule schedule = at(START);
         assertThat(schedule.isDue("cold")).isTrue();
         schedule.recordFailure("cold");
-        assertThat(schedule.isDue("cold")).as("it is tried again after an hour").isFalse();
+        assertThat(schedule.isDue("cold")).as("it is tried again after a delay").isFalse();
         assertThat(at(START.plus(DAY)).isDue("cold")).isTrue();
     }
 
     @Test
-    void oneThatFailedIsTriedAgainAfterAnHour() {
+    void oneThatWasCancelledIsTriedAgainAfterAnHour() {
         Instant due = START.plus(DAY);
         at(START).recordSuccess("cold", START);
         BackupSchedule schedule = at(due);
-        schedule.recordFailure("cold");
+        schedule.recordCancellation("cold");
         assertThat(schedule.isDue("cold")).isFalse();
         assertThat(schedule.of("cold").next()).isEqualTo(due.plus(Duration.ofHours(1)));
         assertThat(schedule.of("cold").last()).contains(START);
+    }
+
+    @Test
+    void aManualBackupThatFailedIsRepeatedAtGrowingIntervalsAndACancelledOneIsNot() {
+        BackupSchedule schedule = at(START);
+        schedule.recordCancellation("cold");
+        assertThat(schedule.of("cold").next()).isEqualTo(START.plus(DAY));
+
+        for (int minutes : new int[]{1, 2, 4, 8, 16, 32, 60, 60}) {
+            schedule.recordFailure("cold");
+            assertThat(schedule.of("cold").next()).isEqualTo(START.plus(Duration.ofMinutes(minutes)));
+        }
+        schedule.recordSuccess("cold", START);
+        assertThat(schedule.of("cold").next()).isEqualTo(START.plus(DAY));
     }
 }

@@ -22,6 +22,11 @@ public record AlarmSubject(AlarmKind kind, List<String> names, String namespace)
         }
     }
 
+    /** Returns whether the text of a subject is about this target, on all nodes or on one. */
+    public static boolean concernsTarget(String subject, String target) {
+        return subject.matches("(.* )?target " + Pattern.quote(target) + "( on node .*)?");
+    }
+
     public AlarmSubject in(NamespaceName other) {
         return new AlarmSubject(kind, names, other.isDefault() ? "" : other.value());
     }
