@@ -167,6 +167,19 @@ public final class FreeJobs extends JobRunner<FreeJob> {
         return host().leads().getAsBoolean();
     }
 
+    /** Records files that a put-back has taken during a job's grace period. In its other phases, the job counts itself. */
+    public void recordPutBack(String id, Amount taken) throws ObjectStoreException {
+        try {
+            FreeJob _ = update(id, job -> job.progress().phase() != FreeProgress.Phase.GRACE
+                    ? job
+                    : job.with(job.progress().plus(FreeProgress.Total.RETURNED, taken).with(
+                            FreeProgress.Total.QUARANTINED,
+                            FreeRun.minus(job.progress().get(FreeProgress.Total.QUARANTINED), taken))));
+        } catch (JobRefusedException _) {
+            // The job is no longer listed, so nothing shows its count.
+        }
+    }
+
     /** Records that an operator or a later job has moved out the files that an ended job left in the quarantine. */
     void recordEmptyQuarantine(String id) throws JobRefusedException, ObjectStoreException {
         FreeJob _ = update(id, job -> job.with(job.progress().with(FreeProgress.Total.QUARANTINED, Amount.NONE)));

@@ -164,7 +164,7 @@ final class FreeRun extends FreePass {
         save(progress().plus(total, minus(progress().get(Total.QUARANTINED), left)).with(Total.QUARANTINED, left));
     }
 
-    private static Amount minus(Amount all, Amount part) {
+    static Amount minus(Amount all, Amount part) {
         return all.objects() <= part.objects()
                 ? Amount.NONE
                 : new Amount(all.objects() - part.objects(), Math.max(0, all.bytes() - part.bytes()));

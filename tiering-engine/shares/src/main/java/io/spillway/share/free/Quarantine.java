@@ -165,15 +165,15 @@ public final class Quarantine implements Closeable {
      *
      * @param name relative to the root of the share
      * @param candidates the jobs that {@link #listJobsWith} names for its folder
-     * @return false if no such file is here
+     * @return the job that held it; empty if no such file is here
      */
-    public boolean takeBack(String name, List<String> candidates) throws IOException {
+    public Optional<String> takeBack(String name, List<String> candidates) throws IOException {
         for (String job : candidates) {
             if (takeBack(job, name, /* needsNote= */ false)) {
-                return true;
+                return Optional.of(job);
             }
         }
-        return false;
+        return Optional.empty();
     }
 
     public boolean holds(String name, List<String> candidates) {

@@ -311,6 +311,20 @@ public final class PutBack implements Transfer {
             }
         }
 
+        @Override
+        public void copy(Tally tally) throws TransferException, ObjectStoreException {
+            try {
+                super.copy(tally);
+            } finally {
+                Map<String, Tally.Amount> taken = new HashMap<>();
+                files.forEach(file -> file.takenFrom().ifPresent(
+                        from -> taken.merge(from, new Tally.Amount(1, file.version().size()), Tally.Amount::plus)));
+                for (Map.Entry<String, Tally.Amount> from : taken.entrySet()) {
+                    ledger.jobs().recordPutBack(from.getKey(), from.getValue());
+                }
+            }
+        }
+
         /** An entry of the ledger is closed only once the name of its file is durable. */
         @Override
         public void compare(Tally tally) throws TransferException, ObjectStoreException {

@@ -47,6 +47,8 @@ final class ReturningFile implements Item {
     private final boolean segmented;
     /** Whether this job has moved the file out of the quarantine, or has written it. */
     private boolean returned;
+    /** The job from whose quarantine the file was taken. */
+    private Optional<String> takenFrom = Optional.empty();
     private boolean fetched;
     private boolean whole;
 
@@ -174,7 +176,8 @@ final class ReturningFile implements Item {
 
     private boolean takeBack(Quarantine quarantine, List<String> jobs) throws IOException {
         try {
-            if (!quarantine.takeBack(name, jobs)) {
+            takenFrom = quarantine.takeBack(name, jobs);
+            if (takenFrom.isEmpty()) {
                 return false;
             }
         } catch (NoSuchFileException _) {
@@ -187,6 +190,10 @@ final class ReturningFile implements Item {
             LOG.warn("{} is back, but does not count as read: {}", Shell.quote(name), Posix.reason(e));
         }
         return true;
+    }
+
+    Optional<String> takenFrom() {
+        return takenFrom;
     }
 
     void recordFetched() {

@@ -403,6 +403,6 @@ class QuarantineTest {
     }
 
     private boolean takeBack(String name) throws IOException {
-        return quarantine.takeBack(name, quarantine.listJobsWith(CheckedFile.folderOf(name)));
+        return quarantine.takeBack(name, quarantine.listJobsWith(CheckedFile.folderOf(name))).isPresent();
     }
 }
