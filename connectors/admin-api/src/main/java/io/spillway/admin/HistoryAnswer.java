@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Function;
 
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.transition.Transitions;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +59,7 @@ public record HistoryAnswer(@Nullable Transition last, @Nullable Proof proof, @N
     public record Deleted(String marker, Instant at, String by, @Nullable String behind) {
         /** {@code access key AKIA…}, or the part of the appliance. */
         public String who() {
-            return by.matches("[A-Z0-9]+") ? "access key " + by : by;
+            return Origin.describe(by);
         }
     }
 

@@ -58,7 +58,7 @@ class ProtectionPagesIT {
 
             console.logIn(node);
             ui.shows("1 bucket is not protected");
-            ui.follow("If nobody meant it, revoke the access key and roll the bucket back");
+            ui.follow("If nobody meant it, revoke the access of its author and roll the bucket back");
             ui.shows("15 overwrites and 7 deletes by access key");
             ui.follow("Browse the bucket before the wave");
             String past = path(console);

@@ -33,7 +33,8 @@ final class Proposals {
 
     Outcome propose(RequestContext context, Origin.Way way, Command command) {
         String by = switch (context.principal()) {
-            case Principal.AccountPrincipal client -> client.accessKeyId();
+            case Principal.AccountPrincipal client ->
+                context.operator().map(Origin.OPERATOR_PREFIX::concat).orElse(client.accessKeyId());
             case Principal.SystemPrincipal(String component) -> component;
         };
         Optional<Origin.Request> request = command instanceof ContainerCommand change

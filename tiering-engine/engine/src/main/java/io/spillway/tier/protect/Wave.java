@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.history.History.Activity;
 import io.spillway.cluster.api.name.ContainerName;
@@ -166,9 +167,9 @@ public record Wave(Instant start, Instant last, String by, String lastBy, long o
 
     String describe(ContainerName bucket) {
         String latest = last.isAfter(start) ? " (last by %s, after %s)".formatted(lastBy, last) : "";
-        return ("%s and %s by access key %s, beginning at %s%s; if they were meant: spillway bucket history dismiss %s;"
+        return ("%s and %s by %s, beginning at %s%s; if they were meant: spillway bucket history dismiss %s;"
                 + " otherwise see what a rollback would change with: spillway bucket rollback %6$s --to %s --plan")
-                .formatted(Plural.count(overwrites, "overwrite"), Plural.count(deletes, "delete"), by,
+                .formatted(Plural.count(overwrites, "overwrite"), Plural.count(deletes, "delete"), Origin.describe(by),
                         start.truncatedTo(ChronoUnit.SECONDS), latest, bucket.localName(), before());
     }
 }

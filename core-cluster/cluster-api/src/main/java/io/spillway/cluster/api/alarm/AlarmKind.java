@@ -207,7 +207,7 @@ public enum AlarmKind {
             "Check the target and the line to it"),
     CHANGE_WAVE(CRITICAL, "changes in bucket $1", "/protection/$1",
             "bucket $1 had an unusual wave of overwrites or deletes",
-            "If nobody meant it, revoke the access key and roll the bucket back"),
+            "If nobody meant it, revoke the access of its author and roll the bucket back"),
     LATER_WRITES(WARNING, "later writes of bucket $1", "/protection/$1",
             "a restore has set aside the writes to bucket $1 that came after its recovery point",
             "Take or discard them"),

@@ -17,12 +17,13 @@ import io.spillway.cluster.api.name.AccountName;
  * @param requestId identifies the request in logs and error responses
  * @param client the client's address; empty for internal requests
  * @param deadline when the caller stops waiting; a write that exceeds it has an unknown outcome
+ * @param operator the administrator who has borrowed the principal's key, and whom the change then names
  */
 public record RequestContext(Principal principal, String requestId, Optional<String> client, Instant deadline,
-        AccessRequest access, Encryption.Request encryption) {
+        AccessRequest access, Encryption.Request encryption, Optional<String> operator) {
     public RequestContext(Principal principal, String requestId, Optional<String> client, Instant deadline,
             AccessRequest access) {
-        this(principal, requestId, client, deadline, access, Encryption.Request.NONE);
+        this(principal, requestId, client, deadline, access, Encryption.Request.NONE, Optional.empty());
     }
 
     /** Creates a context for work done by the operator or by the appliance itself. */
@@ -36,11 +37,16 @@ public record RequestContext(Principal principal, String requestId, Optional<Str
 
     /** Adds condition keys that are known only from the request's body. */
     public RequestContext with(Consumer<ConditionKeys> keys) {
-        return new RequestContext(principal, requestId, client, deadline, access.withConditionKeys(keys), encryption);
+        return new RequestContext(principal, requestId, client, deadline, access.withConditionKeys(keys), encryption,
+                operator);
     }
 
     public RequestContext with(Encryption.Request other) {
-        return new RequestContext(principal, requestId, client, deadline, access, other);
+        return new RequestContext(principal, requestId, client, deadline, access, other, operator);
+    }
+
+    public RequestContext withOperator(Optional<String> name) {
+        return new RequestContext(principal, requestId, client, deadline, access, encryption, name);
     }
 
     /** The context in which a copy reads its source. */
@@ -85,6 +91,6 @@ public record RequestContext(Principal principal, String requestId, Optional<Str
                 ? this
                 : new RequestContext(principal, requestId, client, deadline,
                         new AccessRequest(List.of(permissions), Optional.empty(), access.keys(), access.acl()),
-                        encryption);
+                        encryption, operator);
     }
 }
