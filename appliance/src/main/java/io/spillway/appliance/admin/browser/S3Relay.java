@@ -26,6 +26,7 @@ import io.micronaut.http.exceptions.HttpStatusException;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.S3Answer;
+import io.spillway.appliance.admin.AccessFilter;
 import io.spillway.appliance.admin.AdminServer.NodeDescription;
 import io.spillway.appliance.admin.LocalAdminApi;
 import io.spillway.appliance.admin.RequestNamespace;
@@ -186,6 +187,10 @@ final class S3Relay implements AutoCloseable {
                 .timeout(TIMEOUT)
                 .method(request.method(), BodyPublishers.ofString(body)).header(RelayedClient.HEADER, client.header());
         stripNamespacePrefix(request).headers().forEach(outgoing::header);
+        if (TenantFilter.tenantKey(caller).isEmpty() && !request.method().equals("GET")) {
+            outgoing.header(RelayedClient.OPERATOR_HEADER,
+                    RelayedClient.operatorHeader(AccessFilter.authenticatedKey(caller).name()));
+        }
         if (!body.isEmpty()) {
             outgoing.header("Content-MD5", md5(body));
         }

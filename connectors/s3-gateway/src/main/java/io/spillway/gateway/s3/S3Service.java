@@ -223,7 +223,8 @@ final class S3Service implements GatewayServer.Operations {
                 S3Access.of(operation.actsAs(), effective, new S3Access.Arrival(source,
                         relayed.map(RelayedClient::secure).orElse(configuration.tls().isPresent()),
                         verifier.endpoints().regionOf(namespace), clock.instant())));
-        return new S3Call(operation, request, context, path, body, heap, new S3Call.BucketLookup(store));
+        return new S3Call(operation, request, context.withOperator(RelayedClient.operatorOf(head.headers())), path,
+                body, heap, new S3Call.BucketLookup(store));
     }
 
     @Override
