@@ -26,7 +26,7 @@
 @if(bucket.lost().versions() > 0)<p class="notice bad">Damaged, so that a restore would not bring them: ${Words.count(bucket.lost().versions(), "version")}@if(bucket.evidence() != null) (<span class="key">${String.join(", ", bucket.evidence().lostKeys())}</span>)@endif. See <code>spillway object lost</code>.</p>@endif
 @if(bucket.laterWrites() > 0)<p class="notice warn" id="later-writes">A restore stopped at the recovery point, and set aside ${Words.count(bucket.laterWrites(), "later write")}. <a href="${home}/later-writes">Take or discard them</a></p>@endif
 @if(wave != null)
-<p class="notice bad key" id="wave"><strong>An unusual wave:</strong> ${ChangeChart.describeChanges(wave.overwrites(), wave.deletes())} by access key <code>${wave.accessKey()}</code>, beginning at ${Words.formatTimeWithSeconds(wave.before())}. If it was not intended, revoke the key first. <a href="${new PastFolder(home, wave.before(), "").open("")}">Browse the bucket before the wave</a></p>
+<p class="notice bad key" id="wave"><strong>An unusual wave:</strong> ${ChangeChart.describeChanges(wave.overwrites(), wave.deletes())} by ${wave.who()}, beginning at ${Words.formatTimeWithSeconds(wave.before())}. If it was not intended, revoke that access first. <a href="${new PastFolder(home, wave.before(), "").open("")}">Browse the bucket before the wave</a></p>
 <div class="deeds"><button data-dialog="dismiss">Dismiss the wave…</button></div>
 @template.part.operatorDialog(visit = visit, id = "dismiss", title = "Dismiss the wave", action = home + "/dismiss", label = "These changes were intended", look = "main", content = @`
 <p>The alarm ends, and the start of the wave is forgotten. The history stays, so the bucket can still be rolled back.</p>

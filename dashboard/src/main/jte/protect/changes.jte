@@ -33,10 +33,10 @@
 <li class="muted">One bar is ${Words.count(chart.step().toMinutes(), "minute")}</li>
 </ul>
 <table class="stack" data-plain>
-<thead><tr><th scope="col">Busiest periods</th><th scope="col">Access key</th><th scope="col" class="n">Overwrites</th><th scope="col" class="n">Deletes</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
+<thead><tr><th scope="col">Busiest periods</th><th scope="col">By</th><th scope="col" class="n">Overwrites</th><th scope="col" class="n">Deletes</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
 <tbody>
 @for(var row : chart.busiest())
-<tr><td>From ${Words.formatTimeWithSeconds(row.first())}</td><td class="key" data-name="Access key">${row.accessKey()}</td><td class="n" data-name="Overwrites">${Words.count(row.overwrites())}</td><td class="n" data-name="Deletes">${Words.count(row.deletes())}</td><td class="n"><a href="${new PastFolder(home, row.first().minusMillis(1), "").open("")}">Browse before this</a></td></tr>
+<tr><td>From ${Words.formatTimeWithSeconds(row.first())}</td><td class="key" data-name="By">${row.accessKey()}</td><td class="n" data-name="Overwrites">${Words.count(row.overwrites())}</td><td class="n" data-name="Deletes">${Words.count(row.deletes())}</td><td class="n"><a href="${new PastFolder(home, row.first().minusMillis(1), "").open("")}">Browse before this</a></td></tr>
 @endfor
 </tbody>
 </table>

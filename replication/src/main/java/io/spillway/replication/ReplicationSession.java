@@ -43,6 +43,7 @@ import io.spillway.replication.site.Intervals;
 import io.spillway.replication.site.PeerRootKeys;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.Assessed;
+import io.spillway.replication.status.BucketProgress;
 import io.spillway.replication.status.DrillReport;
 import io.spillway.replication.status.PairStatus;
 import io.spillway.replication.status.ReplicationLag;
@@ -469,6 +470,12 @@ final class ReplicationSession implements AutoCloseable {
                 leftBehind.localCount() + there + leftBehind.changes().total().all(),
                 settings.differences().stream().filter(SettingDifference::blocking).count(),
                 readiness.lastDrillPassed());
+    }
+
+    Optional<BucketProgress> progress(ContainerRef bucket) throws ObjectStoreException {
+        return siteContext.directory().stream().isReplicaRetained(bucket, ChangeSender.FOLLOWER)
+                ? Optional.empty()
+                : replicator.progress(bucket);
     }
 
     RetainedReplicas retainedReplicas() {

@@ -41,6 +41,7 @@ import io.spillway.replication.site.Intervals;
 import io.spillway.replication.site.PeerRootKeys;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.Assessed;
+import io.spillway.replication.status.BucketProgress;
 import io.spillway.replication.status.DrillReport;
 import io.spillway.replication.status.PairStatus;
 import io.spillway.replication.status.ReplicationLag;
@@ -524,6 +525,12 @@ public final class SitePair implements AutoCloseable {
                 ? Optional.empty()
                 : Optional
                         .of("the primary does not answer, so this copy may be the only one; see: spillway site status");
+    }
+
+    /** Returns how far a bucket is replicated, or empty if it is not, or if this node does not run the replication. */
+    public Optional<BucketProgress> progress(ContainerRef bucket) throws ObjectStoreException {
+        ReplicationSession current = session;
+        return current == null ? Optional.empty() : current.progress(bucket);
     }
 
     private ReplicationSession requireSession() throws IOException {

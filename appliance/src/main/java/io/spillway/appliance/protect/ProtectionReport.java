@@ -187,6 +187,15 @@ public final class ProtectionReport {
                 : Optional.of("this node does not know the state of the primary");
     }
 
+    private Optional<ProtectionAnswer.Replica> findReplica(ContainerEntry bucket) throws ObjectStoreException {
+        Optional<SitePair> pair = sitePairs.flatMap(pairs -> pairs.find(bucket.account().namespace()));
+        return pair.isEmpty()
+                ? Optional.empty()
+                : pair.get().progress(bucket.ref()).flatMap(progress -> pair.get().site()
+                        .map(site -> new ProtectionAnswer.Replica(site.name(), progress.whole(), progress.lagMillis(),
+                                progress.late())));
+    }
+
     private Map<AlarmSubject, String> alarms() {
         return engine.alarms().stream().collect(Collectors.toMap(Alarm::about, Alarm::message, (one, _) -> one));
     }
@@ -226,12 +235,14 @@ public final class ProtectionReport {
                                     wave.overwrites(), wave.deletes()))
                             .orElse(null),
                     engine.directory().queue().laterWrites().count(bucket.ref()),
-                    claim.map(this::toEvidenceAnswer).orElse(null), AssessmentAnswer.of(assessment));
+                    claim.map(this::toEvidenceAnswer).orElse(null), AssessmentAnswer.of(assessment),
+                    deleted || !state.writing() ? null : findReplica(bucket).orElse(null));
         } catch (ObjectStoreException e) {
             return new ProtectionAnswer(bucket.name().localName(), State.UNKNOWN, null, null, e.getMessage(), NONE,
                     NONE, NONE, null, null, 0, null,
                     AssessmentAnswer.of(ProtectionAssessor.assessWithoutTarget(State.UNKNOWN,
-                            String.valueOf(e.getMessage()), clock.instant())));
+                            String.valueOf(e.getMessage()), clock.instant())),
+                    null);
         }
     }
 

@@ -23,7 +23,7 @@ class ProtectionMetricsTest {
         var one = new ProtectionAnswer.Amount(1, 10);
         return new ProtectionReport.Row(new ContainerName("bucket-" + i), new ProtectionAnswer("bucket-" + i,
                 i == 0 ? ProtectionAnswer.State.COPYING : ProtectionAnswer.State.TRAILING, "cold",
-                i == 0 ? null : NOW.minusSeconds(i), null, one, one, one, null, null, 0, null, null));
+                i == 0 ? null : NOW.minusSeconds(i), null, one, one, one, null, null, 0, null, null, null));
     }).toList();
 
     @Test

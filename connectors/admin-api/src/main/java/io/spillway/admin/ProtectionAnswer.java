@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.verdict.Assessment;
 import io.spillway.cluster.api.verdict.Check;
@@ -27,12 +28,13 @@ import org.jspecify.annotations.Nullable;
  * @param laterWrites the changes that a restore has set aside, because they came after its recovery point
  * @param evidence on which the recovery point rests; absent unless this site protects the bucket to a target
  * @param assessment whether the bucket would survive the loss of this site
+ * @param replica what the secondary site has; absent unless this site replicates the bucket
  */
 @Serdeable
 public record ProtectionAnswer(String bucket, State state, @Nullable String target, @Nullable Instant recoveryPoint,
         @Nullable String cause, Amount waiting, Amount held, Amount lost, @Nullable History history,
-        @Nullable Wave wave, long laterWrites, @Nullable Evidence evidence, @Nullable AssessmentAnswer assessment) {
-
+        @Nullable Wave wave, long laterWrites, @Nullable Evidence evidence, @Nullable AssessmentAnswer assessment,
+        @Nullable Replica replica) {
     /** How far the copies of a bucket have come, the worst first. */
     @Serdeable
     public enum State {
@@ -104,6 +106,31 @@ public record ProtectionAnswer(String bucket, State state, @Nullable String targ
         }
     }
 
+    /**
+     * A bucket's copy at the secondary site.
+     *
+     * @param whole whether its first copy is complete
+     * @param lagMillis the age of the oldest unreplicated change
+     * @param late the number of objects whose data the site lacks
+     */
+    @Serdeable
+    public record Replica(String site, boolean whole, long lagMillis, long late) {
+        private String wouldLose() {
+            if (!whole) {
+                return "all that has not reached site " + site + " yet";
+            }
+            String lacking = Stream.of(
+                    lagMillis == 0
+                            ? ""
+                            : "the writes of the last " + ActivityAnswer.time(Math.ceilDiv(lagMillis, 1000)),
+                    late == 0 ? "" : Plural.count(late, "late object")).filter(part -> !part.isEmpty())
+                    .collect(Collectors.joining(" and "));
+            return lacking.isEmpty()
+                    ? "no current object: site " + site + " has every write"
+                    : lacking + ", which site " + site + " lacks";
+        }
+    }
+
     @Serdeable
     public record Amount(long versions, long bytes) {}
 
@@ -119,9 +146,17 @@ public record ProtectionAnswer(String bucket, State state, @Nullable String targ
     public record History(long seconds, @Nullable Instant since, Amount kept, Amount local,
             @Nullable String monthlyCost) {}
 
-    /** Unusually many overwrites and deletes, which began just after {@code before}. */
+    /**
+     * Unusually many overwrites and deletes, which began just after {@code before}.
+     *
+     * @param accessKey its ID, or {@code operator NAME} for changes in the dashboard
+     */
     @Serdeable
-    public record Wave(Instant before, String accessKey, long overwrites, long deletes) {}
+    public record Wave(Instant before, String accessKey, long overwrites, long deletes) {
+        public String who() {
+            return Origin.describe(accessKey);
+        }
+    }
 
     /** The overwrites and deletes of one access key in one period. */
     @Serdeable
@@ -174,7 +209,7 @@ public record ProtectionAnswer(String bucket, State state, @Nullable String targ
             case REPLICA -> "nothing that the primary has";
             case VIEW -> "nothing: this is a read-only view";
             case DELETED -> "its history";
-            case UNPROTECTED -> "all that is not tiered";
+            case UNPROTECTED -> replica == null ? "all that is not tiered" : replica.wouldLose();
             case UNKNOWN -> "unknown";
         };
         return Stream.of(writes, besides).filter(part -> !part.isEmpty()).collect(Collectors.joining(", and "));

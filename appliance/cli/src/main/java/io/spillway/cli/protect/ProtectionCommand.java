@@ -148,8 +148,8 @@ public final class ProtectionCommand extends ConsoleCommand implements Callable<
         ProtectionAnswer.Wave wave = bucket.wave();
         return text + (wave == null
                 ? ""
-                : row("wave", "%,d overwrites and %,d deletes by access key %s, after %s"
-                        .formatted(wave.overwrites(), wave.deletes(), wave.accessKey(), wave.before())));
+                : row("wave", "%,d overwrites and %,d deletes by %s, after %s"
+                        .formatted(wave.overwrites(), wave.deletes(), wave.who(), wave.before())));
     }
 
     private static String row(String name, String value) {
