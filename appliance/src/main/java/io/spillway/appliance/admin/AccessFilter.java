@@ -34,9 +34,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Enforces the role that a route {@link Needs}, and audits each admitted change. Refusals go to the application log,
- * once a minute per caller, so that a flood cannot evict audit entries. Unknown routes and those without a role need an
- * operator, so a 404 reveals nothing. Dashboard pages have their own session filter.
+ * Enforces the role that a route {@link Needs}, and audits each admitted change. The changes that a key's role forbids
+ * are audited too, up to a limit, so that a flood cannot evict other entries. All refusals go to the application log,
+ * once a minute per caller. Unknown routes and those without a role need an operator,
+ * so a 404 reveals nothing. Dashboard pages have their own session filter.
  */
 @ServerFilter(Filter.MATCH_ALL_PATTERN)
 public final class AccessFilter implements Ordered {
@@ -93,6 +94,13 @@ public final class AccessFilter implements Ordered {
         }
         String name = caller.get().name();
         if (!caller.get().role().includes(needed)) {
+            if (request.getMethod() != HttpMethod.GET && AuditLog.hasCapacity()
+                    && refusalLogThrottles.computeIfAbsent(name, _ -> new RefusalLogThrottle()).mayAudit()) {
+                var refused = AuditLog.write(name, describeRoute(request), Map.of(), HttpStatus.FORBIDDEN.getCode(),
+                        localApi.clientAddress(request));
+                // The event loop must not wait for another node.
+                clusterAudit.ifPresent(nodes -> Thread.startVirtualThread(() -> nodes.replicate(refused)));
+            }
             return logRefusal(request, "with the key " + name, HttpResponse.status(HttpStatus.FORBIDDEN),
                     ("the key %s has the role %s, and this needs %s; ask an operator, who makes keys with: spillway"
                             + " key admin create")

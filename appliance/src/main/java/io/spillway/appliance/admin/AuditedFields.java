@@ -20,7 +20,9 @@ final class AuditedFields {
             "prefix", "key", "method", "query", "seconds", "versions", "deleted", "target", "type", "policy", "rule",
             "version", "next", "remove", "run", "backup", "recall", "dryRun", "arn", "transfer", "source",
             "destination", "folder", "folders", "keys", "rate", "sha256", "on", "object", "maxFunctions",
-            "maxModuleBytes", "maxRunMillis", "kind", "action", "bytesPerSecond", "since", "grace", "asOf");
+            "maxModuleBytes", "maxRunMillis", "kind", "action", "bytesPerSecond", "since", "grace", "asOf", "readOnly",
+            "bypassGovernance", "expires", "scanner", "overlap", "rights", "accept", "add", "patterns", "share",
+            "shareCredentials", "offSite", "mark", "lost", "force");
     /** Holds any object key whole. */
     private static final int MAX_VALUE_LENGTH = 1024;
 

@@ -26,7 +26,7 @@ import io.spillway.appliance.log.LineEncoder.StructuredEntry;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Records every authorized change request to the admin API, whether or not it succeeded. */
+/** Records the change requests of known callers to the admin API, whether or not they succeeded. */
 public final class AuditLog {
     static final String LOGGER_NAME = "spillway.audit";
     static final String FILE_NAME = "audit.log";

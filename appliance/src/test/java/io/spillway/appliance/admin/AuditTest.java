@@ -84,6 +84,18 @@ class AuditTest {
     }
 
     @Test
+    void theRightsOfANewKeyAreNamed() throws Exception {
+        try (Logs _ = logs()) {
+            send("POST", "/v1/keys", OWNER, "{\"account\":\"research\",\"readOnly\":true,\"expires\":\"90d\"}");
+            send("POST", "/v1/keys", OWNER, "{\"account\":\"research\",\"bypassGovernance\":true}");
+        }
+
+        List<String> changes = Files.readAllLines(folder.resolve("logs/audit.log"));
+        assertThat(changes.getFirst()).contains("on.expires=90d", "on.readOnly=true");
+        assertThat(changes.getLast()).contains("on.bypassGovernance=true");
+    }
+
+    @Test
     @Tag("slow")
     void aChangeThatTheDirectoryCannotConfirmIsUnavailableAndRecorded() throws Exception {
         try (Logs _ = logs()) {
@@ -118,19 +130,21 @@ class AuditTest {
     }
 
     @Test
-    void refusedRequestsLeaveTheAuditLogAloneAndAreToldOnceAMinute() throws Exception {
+    void refusedChangesOfAKeyAreAuditedUpToALimitAndAllRefusalsAreToldOnceAMinute() throws Exception {
         String viewer = keys.create("grafana", Role.VIEWER).reveal();
         String longPath = "/v1/admin-keys/" + "x".repeat(3000);
         try (Logs _ = logs()) {
-            for (int i = 0; i < 30; i++) {
+            for (int i = 0; i < 35; i++) {
                 assertThat(send("DELETE", longPath, "", "")).isEqualTo(401);
                 assertThat(send("DELETE", longPath, viewer, "")).isEqualTo(403);
             }
             assertThat(send("DELETE", longPath, OWNER, "")).isGreaterThanOrEqualTo(400);
         }
 
-        assertThat(Files.readAllLines(folder.resolve("logs/audit.log"))).singleElement().asString()
-                .contains("who=admin-token").hasSizeLessThan(400);
+        List<String> audited = Files.readAllLines(folder.resolve("logs/audit.log"));
+        assertThat(audited).hasSize(31).allMatch(line -> line.length() < 400).last().asString()
+                .contains("who=admin-token");
+        assertThat(audited.getFirst()).contains("who=grafana", "DELETE /v1/admin-keys/x", "result=refused status=403");
         assertThat(Files.readAllLines(folder.resolve("logs/spillway.log")))
                 .filteredOn(line -> line.contains("AccessFilter")).hasSizeBetween(2, 4)
                 .allMatch(line -> line.length() < 500).anyMatch(line -> line.contains("without a valid token"))
