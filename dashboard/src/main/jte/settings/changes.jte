@@ -1,5 +1,6 @@
 @import io.spillway.admin.AuditAnswer
 @import io.spillway.dashboard.Visit
+@import io.spillway.dashboard.Words
 @param Visit visit
 @param AuditAnswer audit
 @param String search
@@ -17,7 +18,7 @@
 <thead><tr><th scope="col">At</th><th scope="col">Who</th><th scope="col" class="wide">Request</th><th scope="col">On</th><th scope="col">Result</th></tr></thead>
 <tbody>
 @for(var change : audit.changes())
-<tr><td>${change.time().length() > 19 ? change.time().substring(0, 19).replace('T', ' ') : change.time()}</td><td>${change.who()}</td><td class="wide"><code>${change.what()}</code></td><td class="key">${change.on()}</td><td>${change.result()}</td></tr>
+<tr><td>${Words.formatEmbeddedTimes(change.time(), Words::formatExactTime)}</td><td>${change.who()}</td><td class="wide"><code>${change.what()}</code></td><td class="key">${change.on()}</td><td>${change.result()}</td></tr>
 @endfor
 </tbody>
 </table>

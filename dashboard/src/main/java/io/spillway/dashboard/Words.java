@@ -8,6 +8,7 @@ import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 import io.spillway.cluster.api.text.DataSize;
@@ -15,15 +16,19 @@ import io.spillway.policy.price.Money;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Numbers and times as all pages write them; sizes as the command line does. Times are those of the appliance's zone.
+ * Numbers and times as all pages write them; sizes as the command line does. Times are those of the appliance's zone,
+ * and name it.
  */
 public final class Words {
     private static final long COUNTED_IN_FULL = 9_999_999;
     /** Matches ISO instants, except as the argument of --to, which must stay exact. */
     private static final Pattern INSTANT_PATTERN = Pattern
             .compile("(?<!--to )\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(\\.\\d+)?Z");
-    private static final DateTimeFormatter TIME_OF_DAY_FORMAT = DateTimeFormatter.ofPattern("HH:mm", Locale.ROOT);
-    private static final DateTimeFormatter TO_THE_SECOND_FORMAT = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
+    private static final DateTimeFormatter TIME_OF_DAY_FORMAT = DateTimeFormatter.ofPattern("HH:mm z", Locale.ENGLISH);
+    private static final DateTimeFormatter TO_THE_SECOND_FORMAT = DateTimeFormatter.ofPattern("HH:mm:ss z",
+            Locale.ENGLISH);
+    private static final DateTimeFormatter EXACT_FORMAT = DateTimeFormatter.ofPattern("d MMMM yyyy, HH:mm:ss z",
+            Locale.ENGLISH);
     private static final DateTimeFormatter DAY_FORMAT = DateTimeFormatter.ofPattern("d MMMM", Locale.ENGLISH);
     private static final DateTimeFormatter SHORT_DAY = DateTimeFormatter.ofPattern("d MMM", Locale.ENGLISH);
     private static final DateTimeFormatter DAY_AND_YEAR_FORMAT = DateTimeFormatter.ofPattern("d MMMM yyyy",
@@ -58,7 +63,7 @@ public final class Words {
         return part < whole && share > 99 ? "over 99 %" : Math.round(share) + " %";
     }
 
-    /** Formats a time such as {@code 14:02}, with the date unless it is today. */
+    /** Formats a time such as {@code 14:02 CET}, with the date unless it is today. */
     public static String formatTime(@Nullable Instant at) {
         return at == null ? "never" : formatTime(at, ZonedDateTime.now(ZoneId.systemDefault()));
     }
@@ -82,6 +87,11 @@ public final class Words {
         return day.getYear() == today.getYear()
                 ? DAY_FORMAT.format(there) + ", " + TIME_OF_DAY_FORMAT.format(there)
                 : DAY_AND_YEAR_FORMAT.format(there);
+    }
+
+    /** Formats a time with its year and its seconds. */
+    public static String formatExactTime(Instant at) {
+        return EXACT_FORMAT.format(at.atZone(ZoneId.systemDefault()));
     }
 
     /** Formats a time, with seconds if it is today. */
@@ -111,14 +121,18 @@ public final class Words {
                 : seconds < 172_800 ? seconds / 3600 + " h" : seconds / 86_400 + " days";
     }
 
-    /** {@code 3 days ago (4 May, 14:02)}. */
+    /** {@code 3 days ago (4 May, 14:02 CEST)}. */
     public static String ago(Instant at) {
         return duration(Duration.between(at, Instant.now())) + " ago (" + formatTime(at) + ")";
     }
 
     /** Replaces the ISO instants in an API message with readable times. */
     public static String formatEmbeddedTimes(String text) {
-        return INSTANT_PATTERN.matcher(text).replaceAll(instant -> formatTime(Instant.parse(instant.group())));
+        return formatEmbeddedTimes(text, Words::formatTime);
+    }
+
+    public static String formatEmbeddedTimes(String text, Function<Instant, String> format) {
+        return INSTANT_PATTERN.matcher(text).replaceAll(instant -> format.apply(Instant.parse(instant.group())));
     }
 
     /** A day of this year without the year. */

@@ -35,10 +35,10 @@ class WordsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            2026-12-17T08:05:00Z | 09:05
-            2026-12-17T23:30:00Z | tomorrow 00:30
-            2026-12-16T08:05:00Z | yesterday 09:05
-            2026-03-01T08:05:00Z | 1 March, 09:05
+            2026-12-17T08:05:00Z | 09:05 CET
+            2026-12-17T23:30:00Z | tomorrow 00:30 CET
+            2026-12-16T08:05:00Z | yesterday 09:05 CET
+            2026-03-01T08:05:00Z | 1 March, 09:05 CET
             2027-03-01T08:05:00Z | 1 March 2027
             1970-01-01T00:00:00Z | always
             """)

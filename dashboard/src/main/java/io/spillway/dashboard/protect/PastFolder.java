@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 
 import io.spillway.admin.AdminClient;
+import io.spillway.dashboard.Words;
 
 /**
  * A folder of a bucket at an earlier moment.
@@ -15,14 +16,12 @@ import io.spillway.admin.AdminClient;
  * @param home the bucket's protection page
  */
 public record PastFolder(String home, Instant asOf, String prefix) {
-    private static final DateTimeFormatter EXACT_TIME_FORMAT = DateTimeFormatter.ofPattern("d MMMM yyyy, HH:mm:ss",
-            Locale.ENGLISH);
     private static final DateTimeFormatter FORM_FIELD_FORMAT = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSS",
             Locale.ROOT);
 
     /** Formats a time to the second, the precision at which a rollback's time is chosen. */
     public static String formatExactTime(Instant at) {
-        return EXACT_TIME_FORMAT.format(at.atZone(ZoneId.systemDefault()));
+        return Words.formatExactTime(at);
     }
 
     /** The value of a time field. */
