@@ -2,6 +2,7 @@
 @import io.spillway.dashboard.objects.ObjectPages.Gone
 @import io.spillway.dashboard.Visit
 @import io.spillway.dashboard.objects.ObjectLink
+@import io.spillway.dashboard.protect.ProtectionPages
 @param Visit visit
 @param Gone gone
 !{var link = new ObjectLink(gone.bucket(), gone.key(), "");}
@@ -9,7 +10,10 @@
 @template.layout(visit = visit, title = gone.key(), command = "spillway object explain " + Shell.quote(gone.bucket() + "/" + gone.key()), content = @`
 @template.objects.heading(visit = visit, link = link, exists = false)
 <section>
-@if(gone.byRule())
+@if(gone.historySince().isPresent())
+            <p>The bucket has no such object now. If it was deleted after @template.part.time(at = gone.historySince().get()), the bucket's history has it.</p>
+            <p><a class="button main" href="${ProtectionPages.link(visit, gone.bucket())}">Restore it from the history</a></p>
+        @elseif(gone.byRule())
 <p>A rule has deleted this object. It can be restored until the time shown below. Then rules leave it alone for 30 days.</p>
 @template.part.deleted(visit = visit, bucket = gone.bucket(), objects = gone.history().expired(), keys = false)
 @else

@@ -5,6 +5,7 @@ import java.net.URI;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 import gg.jte.generated.precompiled.JteproblemGenerated;
 import gg.jte.generated.precompiled.JtesitesGenerated;
@@ -87,7 +88,8 @@ class HostileNamesTest {
                 true, PLACES, Map.of())));
         String gone = page(out -> JtegoneGenerated.render(out, null, VISIT, new Gone("photos", name,
                 new HistoryAnswer(null, null, null, null, null, null, new HistoryAnswer.Deleted(name, now, name, name),
-                        List.of(), name, null))));
+                        List.of(), name, null),
+                Optional.empty())));
         String webhooks = page(out -> JtewebhooksGenerated.render(out, null, VISIT, new Webhooks(List.of(new Row(
                 new WebhookAnswer("indexer", "*", name, name, true, true, 1, 9, name),
                 List.of(new WebhookAnswer.FailureAnswer(now, name, name, name)))))));

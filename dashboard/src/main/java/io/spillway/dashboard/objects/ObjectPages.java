@@ -35,10 +35,12 @@ import io.spillway.admin.ExpiredAnswer;
 import io.spillway.admin.FolderAnswer;
 import io.spillway.admin.HistoryAnswer;
 import io.spillway.admin.PlacementAnswer;
+import io.spillway.admin.ProtectionAnswer;
 import io.spillway.admin.RecallAnswer;
 import io.spillway.admin.TargetAnswer;
 import io.spillway.admin.TargetState;
 import io.spillway.admin.call.ObjectCalls;
+import io.spillway.admin.call.ProtectionCalls;
 import io.spillway.admin.call.RecallCalls;
 import io.spillway.admin.call.S3Calls;
 import io.spillway.admin.call.TargetCalls;
@@ -89,11 +91,15 @@ public class ObjectPages {
                 throw e;
             }
             HistoryAnswer story = visit.call(ObjectCalls.history(query));
-            if (!story.tellsOfDeletion()) {
+            Optional<Instant> since = story.tellsOfDeletion() || version != null
+                    ? Optional.empty()
+                    : Optional.ofNullable(visit.call(ProtectionCalls.show(bucket)).history())
+                            .map(ProtectionAnswer.History::since);
+            if (!story.tellsOfDeletion() && since.isEmpty()) {
                 throw e;
             }
-
-            return Visit.renderHtml(out -> JtegoneGenerated.render(out, null, visit, new Gone(bucket, key, story)));
+            return Visit.renderHtml(
+                    out -> JtegoneGenerated.render(out, null, visit, new Gone(bucket, key, story, since)));
         }
         // The history is fetched last, so that it includes the move that produced this placement.
         HistoryAnswer history = visit.call(ObjectCalls.history(query));
@@ -141,8 +147,12 @@ public class ObjectPages {
         return new ObjectLink(bucket, key, version).urlFor("object");
     }
 
-    /** The view model of a deleted object. */
-    public record Gone(String bucket, String key, HistoryAnswer history) {
+    /**
+     * The view model of a deleted object.
+     *
+     * @param historySince the start of the bucket's history, if only that can have the object
+     */
+    public record Gone(String bucket, String key, HistoryAnswer history, Optional<Instant> historySince) {
         /** Returns whether a rule deleted the object, as opposed to a client. */
         public boolean byRule() {
             return history.deleted() == null

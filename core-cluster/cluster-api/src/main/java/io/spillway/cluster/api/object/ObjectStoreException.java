@@ -103,10 +103,10 @@ public abstract sealed class ObjectStoreException extends Exception {
             this.marker = marker;
         }
 
-        /** Returns an error that also explains that an unversioned bucket keeps no record of deleted objects. */
+        /** Returns an error that also explains that an unversioned bucket has no delete markers. */
         public static NoSuchKey withoutVersions(ContainerName container, ObjectKey key) {
-            return new NoSuchKey(container, key, Optional.empty(), "; if there was one, nothing is kept about it, since"
-                    + " the bucket keeps no versions");
+            return new NoSuchKey(container, key, Optional.empty(), "; the bucket keeps no versions, so only its"
+                    + " history, if it has one, can bring back a deleted object");
         }
 
         public String key() {
