@@ -59,7 +59,7 @@
 @if(folder.showsVersions())
 <p>The selected versions, and all versions in the selected folders, are deleted <b>permanently</b>. Deleting a delete marker restores the version behind it.</p>
 @else
-<p>A folder is deleted with everything in it. Unless versioning is enabled, this <b>cannot be undone</b>.</p>
+<p>A folder is deleted with everything in it. Unless the bucket has versioning or a history, this <b>cannot be undone</b>.</p>
 @endif
 <div class="deeds"><button type="button" data-close>Cancel</button><button class="main danger" hx-post="${folder.link("/selection/delete")}" hx-include="#keys" hx-target="next .answer" hx-disabled-elt="this">Delete selection</button></div>
 <div class="answer" aria-live="polite"></div>

@@ -12,7 +12,7 @@
 <button class="main" hx-post="${link.urlFor("download")}">Download${price.isEmpty() ? "" : ", up to " + price}</button>
 <button hx-post="${link.urlFor("preview")}">Preview</button>
 <button data-dialog="share">Share…</button>
-<button class="danger" hx-post="${link.urlFor("delete")}" hx-confirm="${link.version().isEmpty() ? "Delete this object? Unless versioning is enabled, this cannot be undone." : "Delete this version permanently?"}">${link.version().isEmpty() ? "Delete" : "Delete version"}</button>
+<button class="danger" hx-post="${link.urlFor("delete")}" hx-confirm="${link.version().isEmpty() ? "Delete this object? Unless the bucket has versioning or a history, this cannot be undone." : "Delete this version permanently?"}">${link.version().isEmpty() ? "Delete" : "Delete version"}</button>
 </div>
 @elseif(exists)
 <p>Download and sharing need the role operator.</p>
