@@ -13,7 +13,20 @@
       @if(target.movedToday() > 0)<p>Moved to ${target.target()} today: ${Words.count(target.movedToday(), "object")}, ${Words.size(target.bytesToday())}.</p>@endif
     @endfor
     @template.part.alarms(alarms = work.obstacles())
-@template.part.activity(transfers = work.transfers())
+@if(!work.jobs().isEmpty())
+        <section id="jobs">
+            <div class="title"><h2>Jobs under way</h2><p><a href="/jobs">All jobs</a></p></div>
+            <table data-plain>
+                <thead><tr><th scope="col">Job</th><th scope="col">Progress</th></tr></thead>
+                <tbody>
+                @for(var job : work.jobs())
+                    <tr><td class="key"><strong>${Words.capitalize(job.kind())}</strong> ${job.title()}</td><td>${Words.capitalize(job.outcome())}<br><small>${job.problem() == null ? job.progress() : Words.formatEmbeddedTimes(job.problem())}</small></td></tr>
+                @endfor
+                </tbody>
+            </table>
+        </section>
+    @endif
+    @template.part.activity(transfers = work.transfers())
 @if(!work.moves().isEmpty())
 <section>
 <h2>Moves</h2>
@@ -51,7 +64,7 @@
 <thead><tr><th scope="col">Target</th><th scope="col">Last</th><th scope="col">Next</th><th scope="col">Last result</th></tr></thead>
 <tbody>
 @for(var target : work.status().targets())
-<tr><td>${target.target()}</td><td>@template.part.time(at = target.lastBackup())</td><td>@template.part.time(at = target.nextBackup())</td><td>@for(var backup : work.backups().stream().filter(one -> one.target().equals(target.target())).limit(1).toList())${backup.state().label()}: ${Words.count(backup.sent(), "bucket")} sent, ${Words.count(backup.unchanged())} unchanged, ${Words.size(backup.bytes())}@if(backup.problem() != null). <span class="alarm">${backup.problem()}</span>@endif@endfor</td></tr>
+<tr><td>${target.target()}</td><td>@template.part.time(at = target.lastBackup())</td><td>@template.part.time(at = target.nextBackup())</td><td>@for(var backup : work.backups().stream().filter(one -> one.target().equals(target.target())).limit(1).toList())${backup.state().label()}: ${Words.count(backup.sent(), "bucket")} sent, ${Words.count(backup.unchanged())} unchanged, ${Words.size(backup.bytes())}@if(backup.problem() != null). <span class="alarm">${backup.problem()}</span>@endif@else${target.lastBackup() == null ? "none yet" : "no recent full backup; moves back up their own buckets"}@endfor</td></tr>
 @endfor
 </tbody>
 </table>

@@ -29,7 +29,7 @@
 <td class="n">@if(visit.hasRole(job.kind().equals("recall") ? "author" : "operator"))
 @if(job.actions().contains("pause"))<button hx-post="${path}/pause" hx-target="#answer">Pause<span class="unseen"> ${job.id()}</span></button>@endif
 @if(job.state() == WorkState.PAUSED)<button hx-post="${path}/resume" hx-target="#answer">Resume<span class="unseen"> ${job.id()}</span></button>@endif
-@if(job.actions().contains("cancel") && !job.ended())<button class="danger" hx-post="${path}/cancel" hx-target="#answer" hx-confirm="Cancel this ${job.kind()}? What it has done stays.">Cancel<span class="unseen"> ${job.id()}</span></button>@endif
+@if(job.actions().contains("cancel") && !job.ended())<button class="danger" hx-post="${path}/cancel" hx-target="#answer" hx-confirm="Cancel this ${job.kind()}? ${job.describeCancellation()}">Cancel<span class="unseen"> ${job.id()}</span></button>@endif
 @endif</td></tr>
 @endfor
 </tbody>

@@ -17,12 +17,14 @@ import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.spillway.admin.ActivityAnswer;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.BackgroundJobAnswer;
 import io.spillway.admin.BackupAnswer;
 import io.spillway.admin.PolicyAnswer;
 import io.spillway.admin.RunAnswer;
 import io.spillway.admin.StatusAnswer;
 import io.spillway.admin.WorkState;
 import io.spillway.admin.call.ClusterCalls;
+import io.spillway.admin.call.JobCalls;
 import io.spillway.admin.call.PolicyCalls;
 import io.spillway.admin.call.TargetCalls;
 import io.spillway.admin.call.TransferCalls;
@@ -53,8 +55,15 @@ public class WorkPage {
             }
         }
         Work work = new Work(status, policies, moves, List.of(visit.call(TargetCalls.backups())),
-                selectVisibleActivities(List.of(visit.call(TransferCalls.activity()))));
+                selectVisibleActivities(List.of(visit.call(TransferCalls.activity()))),
+                Stream.of(visit.call(JobCalls.list(Map.of()))).filter(WorkPage::isUnderWay).toList());
         return Visit.renderHtml(out -> JteworkGenerated.render(out, null, visit, work));
+    }
+
+    /** Policy runs and backups have their own tables, and upkeep never ends. */
+    private static boolean isUnderWay(BackgroundJobAnswer job) {
+        return Set.of(WorkState.PLANNING, WorkState.RUNNING, WorkState.CANCELLING).contains(job.state())
+                && !Set.of("policy", "backup", "upkeep").contains(job.kind());
     }
 
     /** Returns the running transfers and the last few others. Finished backups have their own table. */
@@ -86,7 +95,7 @@ public class WorkPage {
 
     /** The view model of running and scheduled work. */
     public record Work(StatusAnswer status, List<PolicyAnswer> policies, List<Moves> moves,
-            List<BackupAnswer> backups, List<ActivityAnswer> transfers) {
+            List<BackupAnswer> backups, List<ActivityAnswer> transfers, List<BackgroundJobAnswer> jobs) {
         public boolean isTransferring() {
             return transfers.stream().anyMatch(ActivityAnswer::running);
         }
@@ -105,6 +114,9 @@ public class WorkPage {
             }
             if (transfers.stream().anyMatch(one -> one.bytesLeft() != null && one.bytesLeft() > 0)) {
                 return "Data is being transferred.";
+            }
+            if (!jobs.isEmpty()) {
+                return Words.count(jobs.size(), "job") + (jobs.size() == 1 ? " is" : " are") + " under way.";
             }
             boolean running = policies.stream().map(PolicyAnswer::last).anyMatch(run -> run != null && run.isOpen())
                     || backups.stream().anyMatch(backup -> backup.state() == WorkState.RUNNING);

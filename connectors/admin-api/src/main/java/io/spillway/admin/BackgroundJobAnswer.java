@@ -48,6 +48,13 @@ public record BackgroundJobAnswer(String id, String kind, String title, WorkStat
         return state == WorkState.DONE && !verdict().holds() ? "done with errors" : state.label();
     }
 
+    /** Says what becomes of the job's work if it is cancelled. */
+    public String describeCancellation() {
+        return kind.equals("free-source")
+                ? "The files in its quarantine return to their folders. Those that it has deleted stay deleted."
+                : "What it has done stays.";
+    }
+
     /** {@code 12 of 40 objects}; empty if it counts nothing. */
     public String progress() {
         if (done == null) {

@@ -141,8 +141,10 @@ public final class JobCommand extends ConsoleCommand {
         return print(JobCalls.control(id, "resume"), appliance, answer);
     }
 
-    @Command(description = {"Cancels a job. What it has done stays.",
-            "It also ends the alarm about a failed import or export."},
+    @Command(
+            description = {
+                    "Cancels a job. What it has done stays, but free-source returns the files in its quarantine.",
+                    "It also ends the alarm about a failed import or export."},
             footer = {"%nExample:",
                     "  spillway job cancel evacuation:old"})
     int cancel(@Parameters(index = "0", paramLabel = "JOB", description = JOB_HELP) String id,
