@@ -25,10 +25,13 @@ import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.account.AccessKeyRegister.KeyEntry;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.store.ScannerKeys;
 import io.spillway.policy.DurationText;
+import io.spillway.tiering.status.ObjectHistory;
 
 /** Access keys of the namespace's accounts. A change is in force from the next request on, on open connections too. */
 @Controller("/v1/keys")
@@ -37,9 +40,12 @@ public class KeyController {
     private final AccessKeyRegister keys;
     private final AccessKeyGenerator generator;
     private final ScannerKeys scanners;
+    private final ObjectHistory buckets;
     private final Clock clock;
 
-    KeyController(AccessKeyRegister keys, AccessKeyGenerator generator, ScannerKeys scanners, Clock clock) {
+    KeyController(AccessKeyRegister keys, AccessKeyGenerator generator, ScannerKeys scanners, ObjectHistory buckets,
+            Clock clock) {
+        this.buckets = buckets;
         this.scanners = scanners;
         this.keys = keys;
         this.generator = generator;
@@ -164,7 +170,18 @@ public class KeyController {
         return new KeyAnswer(entry.account().toString(), entry.id(), entry.rights().toString(),
                 entry.created().toString(), entry.validUntil().map(Instant::toString).orElse(null),
                 entry.validUntil().filter(end -> !clock.instant().isBefore(end)).isEmpty(),
-                scanners.isMarked(entry.account(), entry.id()));
+                scanners.isMarked(entry.account(), entry.id()),
+                entry.rights().container().flatMap(this::findOwner).filter(owner -> !owner.equals(entry.account()))
+                        .map(AccountName::toString).orElse(null));
+    }
+
+    private Optional<AccountName> findOwner(ContainerName bucket) {
+        try {
+            return Optional.of(buckets.index(bucket).bucket().account());
+        } catch (ObjectStoreException _) {
+            // A key may be made before its bucket, and must be listed while that is unavailable.
+            return Optional.empty();
+        }
     }
 
     /**

@@ -8,10 +8,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ends when it stops or has stopped working; null for never
  * @param scanner whether policies ignore its reads
+ * @param bucketOwner the other account that owns the key's only bucket; otherwise null
  */
 @Serdeable
 public record KeyAnswer(String account, String accessKeyId, String rights, String created, @Nullable String ends,
-        boolean works, boolean scanner) {
+        boolean works, boolean scanner, @Nullable String bucketOwner) {
+    /** Describes the key's permissions, with what limits them further. */
+    public String describeRights() {
+        return rights + (scanner ? "; scanner" : "") + (bucketOwner == null
+                ? ""
+                : "; no access unless the bucket's owner, account " + bucketOwner + ", grants it");
+    }
+
     /** An access key that was just made; its secret is shown this once. */
     @Serdeable
     public record NewKeyAnswer(String account, String accessKeyId, String secretAccessKey, @Nullable String rights) {

@@ -185,9 +185,7 @@ public final class KeyCommand extends ConsoleCommand {
     private static String format(KeyAnswer[] keys) {
         TextTable table = new TextTable("ACCOUNT", "ACCESS KEY", "STATE", "PERMISSIONS");
         for (KeyAnswer key : keys) {
-            table.add(key.account(), key.accessKeyId(), formatState(key), key.rights() + (key.scanner()
-                    ? "; scanner"
-                    : ""));
+            table.add(key.account(), key.accessKeyId(), formatState(key), key.describeRights());
         }
         return table.toString();
     }
