@@ -12,7 +12,7 @@
 <thead><tr><th scope="col">Key</th><th scope="col" class="wide">Account</th><th scope="col">Permissions</th><th scope="col" class="wide">Expires</th><th scope="col">State</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
 <tbody>
 @for(var key : keys.keys())
-<tr><td><code>${key.accessKeyId()}</code></td><td class="wide">${key.account()}</td><td>${key.rights()}${key.scanner() ? "; scanner" : ""}</td><td class="wide">${key.ends() == null ? "never" : key.ends()}</td><td><span class="badge ${key.works() ? "good" : "warn"}">${key.works() ? "Active" : "Inactive"}</span></td><td>
+<tr><td><code>${key.accessKeyId()}</code></td><td class="wide">${key.account()}</td><td>${key.describeRights()}</td><td class="wide">${key.ends() == null ? "never" : key.ends()}</td><td><span class="badge ${key.works() ? "good" : "warn"}">${key.works() ? "Active" : "Inactive"}</span></td><td>
 @if(visit.hasRole("operator"))
 <details class="more"><summary>Change<span class="unseen"> ${key.accessKeyId()}</span></summary>
 <div class="deeds">
