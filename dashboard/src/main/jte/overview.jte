@@ -17,7 +17,7 @@
 <p id="health" class="notice ${!overview.troubles().isEmpty() ? "bad" : overview.isEmpty() ? "" : "good"}"><strong>${overview.headline()}</strong> <span class="muted">${overview.checked()}</span></p>
 @template.part.alarms(alarms = overview.troubles())
 @for(var paused : overview.status().paused())
-<p class="notice warn"><strong>Paused:</strong> ${paused.what()} has moved and expired nothing since @template.part.time(at = paused.since())</p>
+<p class="notice warn"><strong>Paused:</strong> ${paused.what()}, since @template.part.time(at = paused.since()). ${StatusAnswer.Paused.EFFECT}</p>
 @endfor
 @if(overview.status().swift() != null)
 <p class="muted">Swift clients log in at <code>${overview.status().swift()}</code> with an access key.</p>
@@ -126,7 +126,7 @@ aws --endpoint-url ${Shell.quote(overview.status().s3())} s3 cp holiday.jpg s3:/
 <thead><tr><th scope="col">Policy</th><th scope="col">Runs next</th><th scope="col">State</th></tr></thead>
 <tbody>
 @for(var policy : overview.next())
-<tr><td class="key"><a href="/policies/${policy.policy()}">${policy.policy()}</a></td><td>@template.part.time(at = policy.next())</td><td><span class="badge ${policy.state() == PolicyAnswer.State.IN_FORCE ? "good" : "warn"}">${Words.capitalize(policy.state().toString())}</span></td></tr>
+<tr><td class="key"><a href="/policies/${policy.policy()}">${policy.policy()}</a></td><td>@if(policy.state() == PolicyAnswer.State.PAUSED)when resumed@else@template.part.time(at = policy.next())@endif</td><td><span class="badge ${policy.state() == PolicyAnswer.State.IN_FORCE ? "good" : "warn"}">${Words.capitalize(policy.state().toString())}</span></td></tr>
 @endfor
 </tbody>
 </table>

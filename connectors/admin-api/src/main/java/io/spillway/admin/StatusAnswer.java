@@ -48,7 +48,8 @@ public record StatusAnswer(String version, String cluster, String node, String s
             return unprotected == 0
                     ? ""
                     : Plural.count(unprotected, "bucket") + (unprotected == 1 ? " is" : " are")
-                            + " not protected, and would lose all that is not tiered or replicated.";
+                            + " not protected, and would lose all that is not tiered or replicated."
+                            + (buckets.isEmpty() ? "" : " Only buckets with a history or a target are listed.");
         }
     }
 
@@ -72,7 +73,9 @@ public record StatusAnswer(String version, String cluster, String node, String s
 
     /** A policy or S3 lifecycle scope that is paused until an operator resumes it. */
     @Serdeable
-    public record Paused(String what, Instant since) {}
+    public record Paused(String what, Instant since) {
+        public static final String EFFECT = "It starts no run, but the moves that it has planned still finish.";
+    }
 
     /** A volume; {@code score} is 0 where nothing new is placed, up to 100. */
     @Serdeable
@@ -88,7 +91,7 @@ public record StatusAnswer(String version, String cluster, String node, String s
     /**
      * The usage and status of a target.
      *
-     * @param bytesOnlyThere bytes with no local replica
+     * @param bytesOnlyThere bytes with no local replica, except those of expired versions and of histories
      * @param waiting objects queued to move to it
      * @param releasing uploaded objects whose local data awaits release
      * @param lastBackup the last full metadata backup; before the first, the last backup for moved objects

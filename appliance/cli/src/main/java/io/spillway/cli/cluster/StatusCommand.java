@@ -104,8 +104,8 @@ public final class StatusCommand extends ClientCommand {
 
     private static String formatPaused(StatusAnswer status) {
         return status.paused().stream().map(paused -> Paragraph.of(
-                "paused since %s: %s. It moves and expires nothing; resume it with: spillway policy resume"
-                        .formatted(TIME_FORMAT.format(paused.since()), paused.what())))
+                "paused since %s: %s. %s Resume it with: spillway policy resume"
+                        .formatted(TIME_FORMAT.format(paused.since()), paused.what(), StatusAnswer.Paused.EFFECT)))
                 .collect(Collectors.joining());
     }
 
