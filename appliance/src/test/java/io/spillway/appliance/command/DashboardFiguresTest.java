@@ -92,8 +92,10 @@ class DashboardFiguresTest {
         site.succeed("policy", "run", "archive", "--wait");
         objects.replaceAll((name, object) -> name.startsWith("archive/") ? new Stored(object.bytes, true) : object);
         compare("tiering");
-        await("an unknown price", () -> assertThat(site.text("/")).contains("Cost this month")
-                .doesNotContain("Storage cost per month", "$0"));
+        site.succeed("target", "add", "spare", "--type", "directory", "--path", folder.resolve("spare"));
+        site.succeed("target", "prices", "set", "spare", "--storage", "10");
+        await("an unknown price", () -> assertThat(site.text("/")).contains("Cost this month an unknown sum")
+                .doesNotContain("Storage cost per month"));
 
         site.succeed("target", "prices", "set", "cold", "--storage", "2000000");
         write(share, "new/", 3, Size.ANY, FileTime.from(Instant.now()));
