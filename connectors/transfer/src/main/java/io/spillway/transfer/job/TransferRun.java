@@ -66,7 +66,7 @@ final class TransferRun {
     private final ShareTransfers.Opener shareOpener;
     private final long attemptBegun;
     /** What has reached the destination, in any order, and also by items that were stopped halfway. */
-    private final AtomicReference<Tally.Amount> arrived;
+    private final AtomicReference<Tally.Amount> arrived = new AtomicReference<>(Tally.Amount.NONE);
     private Progress progress;
 
     TransferRun(JobRun<TransferJob> run, JobStore store, Transfers transfers, OffloadedShares shares, Ticker ticker,
@@ -81,7 +81,6 @@ final class TransferRun {
         this.ticker = ticker;
         this.copied = copied;
         this.progress = job.progress();
-        this.arrived = new AtomicReference<>(progress.of(Phase.COPY).get(Tally.Count.COPIED));
         this.excludes = job.request().newExcludes();
         this.earlyRuns = new EarlyRuns(job.request().offload().isPresent() ? new Tally() : progress.of(Phase.PLAN),
                 this::runEarly);
@@ -132,6 +131,7 @@ final class TransferRun {
             transfer.prepare();
             meter(job).setRemainingBytes(job.toCopy().bytes() - progress.of(Phase.COPY).get(Tally.Count.COPIED)
                     .bytes());
+            arrived.set(progress.of(Phase.COPY).get(Tally.Count.COPIED));
             runPhase(transfer, this::copy);
             earlyRuns.finish(progress.of(Phase.COPY));
             meter(job).setRemainingBytes(0);
@@ -291,7 +291,7 @@ final class TransferRun {
         private Tally.Amount ahead() {
             Tally.Amount now = Objects.requireNonNull(arrived.get()).minus(tally.get(Tally.Count.COPIED));
             Tally.Amount earlier = reachedEarlier.minus(tally.get(Tally.Count.TOTAL));
-            return !finished && earlier.objects() > now.objects() ? earlier : now;
+            return earlier.objects() > now.objects() ? earlier : now;
         }
 
         void publish() {
@@ -301,7 +301,7 @@ final class TransferRun {
                 run.clearWait(advanced);
             }
             if (progress.phase() == Phase.COPY) {
-                tally.set(Tally.Count.AHEAD, ahead());
+                tally.set(Tally.Count.AHEAD, finished ? Tally.Amount.NONE : ahead());
             }
             progress = progress.at(cursor, tally, Duration.ofNanos(now - published),
                     progress.phase() == Phase.COPY ? bytesInFlight() : 0);
