@@ -112,6 +112,10 @@ public class SiteController {
         String token = Parameter.read(text -> text, site.token());
         String self = Parameter.read(SiteController::validateSiteName,
                 Optional.ofNullable(site.self()).orElse("primary"));
+        if (self.equalsIgnoreCase(name)) {
+            throw new HttpStatusException(HttpStatus.BAD_REQUEST,
+                    "both sites would be named " + name + "; give them different names");
+        }
         List<String> patterns = parseBucketPatterns("--buckets", site.patterns());
         var rules = ReplicationRules.DEFAULT.withLimit(new Limit(site.bandwidth(), site.zone()).applyTo(Map.of()));
         withPair(pair -> pair.add(name, endpoints, token, self, patterns, rules));

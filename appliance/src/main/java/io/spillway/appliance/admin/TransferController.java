@@ -38,6 +38,7 @@ import io.spillway.cluster.api.text.DataSize;
 import io.spillway.tiering.status.TierStatistics;
 import io.spillway.tiering.targets.LineSpeeds;
 import io.spillway.transfer.TransferException.Refused;
+import io.spillway.transfer.job.OffloadedShare;
 import io.spillway.transfer.job.TransferJob;
 import org.jspecify.annotations.Nullable;
 
@@ -145,7 +146,10 @@ public class TransferController {
     @Get("/transfers/{id}")
     @Needs(Role.VIEWER)
     TransferAnswer find(@PathVariable String id) {
-        return requests.jobs().find(id).map(job -> TransferAnswers.of(job, estimateDownload(job)))
+        // A share keeps its last offload after the job history has dropped it.
+        return requests.jobs().find(id).or(() -> requests.jobs().shares().list().stream().map(OffloadedShare::last)
+                .filter(last -> last.id().equals(id) && RequestNamespace.contains(last.request().account())).findAny())
+                .map(job -> TransferAnswers.of(job, estimateDownload(job)))
                 .orElseThrow(() -> new HttpStatusException(
                         HttpStatus.NOT_FOUND, "there is no transfer " + id + "; spillway job list shows them"));
     }
@@ -172,7 +176,10 @@ public class TransferController {
     @Get("/transfers/{id}/findings")
     @Needs(Role.OPERATOR)
     List<FindingAnswer> findings(@PathVariable String id) throws JobRefusedException {
-        return requests.jobs().findings(find(id).transfer()).stream().map(TransferAnswers::of).toList();
+        String known = find(id).transfer();
+        return requests.jobs().find(known).isEmpty()
+                ? List.of()
+                : requests.jobs().findings(known).stream().map(TransferAnswers::of).toList();
     }
 
     /** Starts a planned transfer, or continues a paused one. */

@@ -80,6 +80,7 @@ public record FreeRequests(FreeJobs jobs, TransferRequests transfers, Rehearsals
 
     private static Duration parseDuration(String field, String text) throws Refused {
         return DurationText.parse(text).filter(duration -> duration.compareTo(MAX_DURATION) <= 0).orElseThrow(
-                () -> new Refused(field + " is not a duration of up to 10 years; " + DurationText.SYNTAX_HINT));
+                () -> new Refused(field
+                        + " is not a duration of up to 10 years; write a whole number and s, m, h, d or y, as in 0s, 12h or 7d"));
     }
 }

@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
 
 @Command(name = "outlook", description = {
         "Forecasts what the active policies will move in the next 13 weeks, the cost, and when the disks will be full.",
-        "Scans all objects, at most once every 15 minutes."},
+        "Scans all objects, and reuses the result for up to 15 minutes."},
         footer = {"%nExamples:",
                 "  spillway policy outlook", "  spillway policy outlook --json"})
 public final class OutlookCommand extends ClientCommand {

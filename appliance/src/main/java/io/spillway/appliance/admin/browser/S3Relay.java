@@ -186,7 +186,8 @@ final class S3Relay implements AutoCloseable {
                 .timeout(TIMEOUT)
                 .method(request.method(), BodyPublishers.ofString(body)).header(RelayedClient.HEADER, client.header());
         stripNamespacePrefix(request).headers().forEach(outgoing::header);
-        if (!body.isEmpty()) {
+        // A bucket with default retention needs the checksum of an empty object too.
+        if (!body.isEmpty() || request.method().equals("PUT") && request.headers().isEmpty()) {
             outgoing.header("Content-MD5", md5(body));
         }
         return outgoing.build();

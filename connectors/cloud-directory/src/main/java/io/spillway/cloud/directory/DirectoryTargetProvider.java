@@ -2,10 +2,12 @@ package io.spillway.cloud.directory;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -112,14 +114,23 @@ public final class DirectoryTargetProvider implements TargetProvider {
             return settings;
         } catch (IOException e) {
             throw new InvalidTargetException("the folder " + path + " cannot be used as a target: "
-                    + (e instanceof FileSystemException
-                            ? e + "; see that it is a folder and may be written"
+                    + (e instanceof FileSystemException failure
+                            ? describe(failure) + "; see that it is a folder and may be written"
                             : e.getMessage()),
                     e);
         } catch (IllegalArgumentException e) {
             throw new InvalidTargetException("--prefix " + request.prefix() + ": " + e.getMessage(),
                     e).forOption("prefix");
         }
+    }
+
+    private static String describe(FileSystemException failure) {
+        return failure.getFile() + ": " + switch (failure) {
+            case FileAlreadyExistsException _,NotDirectoryException _ -> "it is a file";
+            case AccessDeniedException _ -> "permission denied";
+            case NoSuchFileException _ -> "it does not exist";
+            default -> Objects.requireNonNullElse(failure.getReason(), "the file system refuses it");
+        };
     }
 
     @Override

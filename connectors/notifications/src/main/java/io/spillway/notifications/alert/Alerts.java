@@ -91,7 +91,13 @@ public final class Alerts {
     /** Adds or replaces a channel, or throws {@link IllegalArgumentException} if it is invalid. */
     public void put(AlertChannel channel) throws ObjectStoreException {
         channel.validate();
+        boolean changed = channels.find(channel.name()).filter(channel::equals).isEmpty();
         channels.put(channel);
+        if (changed) {
+            // The deliveries say nothing about the new destination, which has heard of no alarm yet.
+            alarms.log.remove(channel.name());
+            quorum.log.remove(channel.name());
+        }
     }
 
     public void remove(String name) throws ObjectStoreException {

@@ -39,9 +39,9 @@ import io.spillway.tiering.targets.OpenTargets;
 public final class CostEstimates implements AutoCloseable {
     /** An older forecast of the active policies is recomputed on the next request. */
     private static final Duration MAX_OUTLOOK_AGE = Duration.ofMinutes(15);
-    /** A new appliance changes quickly, and takes no time to scan. */
-    private static final int SMALL_STORE_OBJECTS = 100_000;
-    private static final Duration SMALL_STORE_OUTLOOK_AGE = Duration.ofMinutes(1);
+    private static final Duration MIN_OUTLOOK_AGE = Duration.ofSeconds(5);
+    /** A forecast lasts longer the more objects it has to scan, so that an open dashboard costs little. */
+    private static final int OBJECTS_PER_SECOND_OF_AGE = 2000;
 
     private final PolicyRegistry policies;
     private final RunConditions conditions;
@@ -126,9 +126,9 @@ public final class CostEstimates implements AutoCloseable {
         boolean isOld = latest.isEmpty() || !outlookInputs.equals(now) || latest.get().state() instanceof State.Failed
                 || Duration.between(latest.get().subject().terms().from(), clock.instant())
                         .compareTo(latest.get().state() instanceof State.Done<Bill>(Bill bill)
-                                && bill.objects() < SMALL_STORE_OBJECTS
-                                        ? SMALL_STORE_OUTLOOK_AGE
-                                        : MAX_OUTLOOK_AGE) > 0;
+                                ? Duration.ofSeconds(Math.clamp(bill.objects() / OBJECTS_PER_SECOND_OF_AGE,
+                                        MIN_OUTLOOK_AGE.toSeconds(), MAX_OUTLOOK_AGE.toSeconds()))
+                                : MAX_OUTLOOK_AGE) > 0;
         if (isOld && latest.filter(job -> job.state() instanceof State.Running).isEmpty()) {
             BillingTerms terms = terms(new BillRequest(Map.of(), Optional.empty(), 0, new Growth.RecentTrend(),
                     Optional.empty(),

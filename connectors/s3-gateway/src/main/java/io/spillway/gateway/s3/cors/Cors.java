@@ -30,7 +30,8 @@ public final class Cors {
             """);
 
     private static final Map<String, String> FOR_DASHBOARD = Map.of("access-control-allow-origin", "*",
-            "access-control-allow-methods", "GET, PUT", "access-control-allow-headers", "content-type, range",
+            "access-control-allow-methods", "GET, PUT", "access-control-allow-headers",
+            "content-md5, content-type, range",
             "access-control-expose-headers", "ETag");
 
     private final Containers containers;
