@@ -4,6 +4,7 @@
 @param Visit visit
 @param String title
 @param String command
+@param boolean live = false
 @param Content content
 <!doctype html>
 <html lang="en">
@@ -12,7 +13,7 @@
 <script src="${Assets.path("htmx.js")}" defer></script>
 <script src="${Assets.path("pages.js")}" defer></script>
 </head>
-<body hx-headers='{"X-Spillway-Proof":"${visit.proof()}","X-Spillway-Namespace":"${visit.namespace().value()}"}'>
+<body hx-inherit="hx-headers" hx-headers='{"X-Spillway-Proof":"${visit.proof()}","X-Spillway-Namespace":"${visit.namespace().value()}"}'>
 <a class="skip" href="#main">Skip to content</a>
 <div class="frame">
 <header><div class="sidebar">
@@ -26,7 +27,7 @@
 </div></header>
 <div class="content">
 <p id="silent" class="notice bad" role="status" hidden></p>
-<main id="main">
+<main id="main" data-live="${live ? "yes" : null}">
 @if(!visit.namespace().isDefault() && !visit.isTenant())
 <p class="notice">Namespace <strong>${visit.namespace().value()}</strong>. <a href="/namespaces">Select another</a></p>
 @endif

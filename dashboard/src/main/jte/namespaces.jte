@@ -32,12 +32,12 @@
 @endfor
 <section>
 <h2>Create or change a namespace</h2>
-<form class="fields" hx-post="/namespaces" hx-target="next .answer" hx-disabled-elt="find button">
+<form class="fields" hx-post="/namespaces" hx-target="next .answer">
 <label>Name <input name="name" required autocomplete="off" placeholder="lab"></label>
 <label>Region <input name="region" autocomplete="off" placeholder="${namespaces[0].region()}"></label>
-<label>Domain <input name="domain" autocomplete="off" placeholder="none"></label>
+<label>Domain <input name="domain" autocomplete="off" placeholder="empty for none"></label>
 <label>Storage policy <input name="storagePolicy" autocomplete="off" placeholder="${namespaces[0].storagePolicy()}"></label>
-<label>Slots <input name="slots" autocomplete="off" placeholder="all"></label>
+<label>Slots <input name="slots" autocomplete="off" placeholder="empty for all"></label>
 <div>@template.part.deed(visit = visit, needs = "operator", label = "Save the namespace", look = "main")</div>
 </form>
 <div class="answer" aria-live="polite"></div>

@@ -1,3 +1,4 @@
+@import io.spillway.dashboard.Remedies
 @import io.spillway.dashboard.Visit
 @import io.spillway.dashboard.Words
 @param Visit visit
@@ -6,7 +7,7 @@
 <section class="empty">
 @template.part.icon(name = "alert")
 <h1>This cannot be shown.</h1>
-<p role="alert">${Words.capitalize(message)}</p>
+<p role="alert" data-reason>${Words.capitalize(Remedies.forPage(message))}</p>
 <a class="button" href="/">Go to the start page</a>
 </section>
 `)

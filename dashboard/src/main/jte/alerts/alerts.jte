@@ -9,7 +9,7 @@
 @template.layout(visit = visit, title = "Alerts", command = "spillway alert list", content = @`
 <div class="title"><h1>Alerts</h1><div class="deeds"><button data-dialog="webhook">Add webhook</button><button class="main" data-dialog="email">Add e-mail</button></div></div>
 <div class="answer" id="answer" aria-live="polite"></div>
-<div id="now" hx-get="/alerts?refresh" hx-trigger="news, every 5s, htmx:afterSwap from:#answer" hx-select="#now" hx-swap="outerHTML" hx-disinherit="*">
+<div id="now" hx-get="/alerts?refresh" hx-trigger="news, every 5s, htmx:afterSwap from:#answer" hx-select="#now" hx-swap="outerHTML">
 <section>
 <h2>Active alarms</h2>
 @if(status.alarms().isEmpty())
@@ -29,7 +29,7 @@
 @for(var channel : channels)
 <tr><td class="key">${channel.name()}</td><td class="key" data-name="Destination">${channel.destination()}</td>
 <td class="key" data-name="State">@if(!channel.problem().isEmpty())<span class="badge bad">Failing</span><br><small>${Remedies.forPage(channel.problem())}</small>@elseif(channel.deliveries().isEmpty())<span class="badge">Untested</span>@else<span class="badge good">Working</span>@endif</td>
-<td class="n">@if(visit.hasRole("operator"))<button hx-post="/alerts/${channel.name()}/test" hx-target="#answer" hx-disabled-elt="this">Test<span class="unseen"> ${channel.name()}</span></button> <button class="danger" hx-post="/alerts/${channel.name()}/remove" hx-target="#answer" hx-confirm="Remove ${channel.name()}? It will get no more alerts.">Remove<span class="unseen"> ${channel.name()}</span></button>@endif</td></tr>
+<td class="n">@if(visit.hasRole("operator"))<button hx-post="/alerts/${channel.name()}/test" hx-target="#answer">Test<span class="unseen"> ${channel.name()}</span></button> <button class="danger" hx-post="/alerts/${channel.name()}/remove" hx-target="#answer" hx-confirm="Remove ${channel.name()}? It will get no more alerts.">Remove<span class="unseen"> ${channel.name()}</span></button>@endif</td></tr>
 @endfor
 </tbody>
 </table>

@@ -11,6 +11,7 @@
 <label>Name <input name="name" required autocomplete="off" placeholder="tagger"></label>
 <label>Account <input name="account" autocomplete="off" placeholder="default"></label>
 @else
+@template.part.seen(version = Integer.toString(old.version()))
 <input type="hidden" name="name" value="${function.name()}"><input type="hidden" name="account" value="${function.account()}"><input type="hidden" name="existing" value="yes">
 @endif
 <label class="full">Triggers, one per line <textarea name="on" rows="2" placeholder="created:photos/raw/">${old == null ? "" : String.join("\n", old.on())}</textarea><small>EVENT:BUCKET/PREFIX with created, removed, expired, tagged, tiered, recalled, get or put; or schedule:CRON</small></label>

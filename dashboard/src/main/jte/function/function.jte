@@ -4,7 +4,7 @@
 @param Visit visit
 @param FunctionPages.Details details
 !{var function = details.function(); var version = function.version(); var usage = function.usage(); var quota = details.quota(); var path = "/functions/" + function.account() + "/" + function.name();}
-@template.layout(visit = visit, title = function.name(), command = "spillway function show " + function.name() + " --account " + function.account(), content = @`
+@template.layout(visit = visit, title = function.name(), command = "spillway function show " + function.name() + " --account " + function.account(), live = true, content = @`
 <p class="path"><a href="/functions">Functions</a> / ${function.account()} /</p>
 <div class="title"><h1 class="key">${function.name()}</h1>
 @if(visit.hasRole("operator"))

@@ -48,7 +48,7 @@
 @endif
 <dialog id="create" aria-label="New bucket">
 <h2>New bucket</h2>
-<form class="fields" hx-post="/objects" hx-target="next .answer" hx-disabled-elt="find button">
+<form class="fields" hx-post="/objects" hx-target="next .answer">
 <label class="full">Name <input name="bucket" required autocomplete="off"><small>3 to 63 lower-case letters, digits, hyphens and dots.</small></label>
 @if(!visit.isTenant())<label>Account <select name="account">@for(var account : list.accounts())<option selected="${account.equals("default")}">${account}</option>@endfor</select></label>@endif
 <label>Storage policy <select name="x-spillway-storage-policy"><option value="">Default</option>@for(var policy : list.endpoint().storagePolicies())<option>${policy}</option>@endfor</select></label>

@@ -8,8 +8,7 @@
 @param Content content
 <section class="bucket-setting" id="${id}">
 <div><h2>${title} @if(problem.isEmpty() && !state.isEmpty())<span class="${List.of("Off", "None", "Suspended", "Default").contains(state) ? "badge" : "badge good"}">${state}</span>@endif</h2><p class="muted">${help}</p></div>
-<div hx-target="#${id} .answer">
+<div>
 @if(problem.isEmpty())${content}@else<p class="notice">${problem}</p>@endif
-<div class="answer" aria-live="polite"></div>
 </div>
 </section>

@@ -1,3 +1,4 @@
 @param String kind
 @param String url
-<div class="preview" data-kind="${kind}" data-url="${url}"><p class="muted">Loading…</p></div>
+@param String encoded = null
+<div class="preview" data-kind="${kind}" data-url="${url}" data-encoded="${encoded}"><p class="muted">Loading…</p></div>

@@ -11,7 +11,7 @@
 <p class="alarm"><strong>Needs attention.</strong> Policy ${held.policy()} would delete more of this bucket than its brake allows in a day. Since @template.part.time(at = held.since()) further deletions are blocked.</p>
 @endfor
 @if(!expired.page().held().isEmpty())
-<form class="deeds" hx-post="/objects/${expired.bucket()}/allow" hx-target="next .answer" hx-disabled-elt="find button">
+<form class="deeds" hx-post="/objects/${expired.bucket()}/allow" hx-target="next .answer">
 @template.part.deed(visit = visit, needs = "operator", label = "Allow these deletions for a day")
 </form>
 <div class="answer" aria-live="polite"></div>

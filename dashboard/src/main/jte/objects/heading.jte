@@ -8,7 +8,7 @@
 <div class="title">
 <h1 class="key">${link.name()}</h1>
 @if(exists && visit.mayUseS3())
-<div class="deeds" hx-target="#content">
+<div class="deeds" hx-target="#content" hx-inherit="hx-target">
 <button class="main" hx-post="${link.urlFor("download")}">Download${price.isEmpty() ? "" : ", up to " + price}</button>
 <button hx-post="${link.urlFor("preview")}">Preview</button>
 <button data-dialog="share">Share…</button>

@@ -4,7 +4,7 @@
 @import io.spillway.dashboard.Words
 @param Visit visit
 @param Explained object
-@template.layout(visit = visit, title = object.placement().key(), command = "spillway object explain " + Shell.quote(object.placement().bucket() + "/" + object.placement().key()), content = @`
+@template.layout(visit = visit, title = object.placement().key(), command = "spillway object explain " + Shell.quote(object.placement().bucket() + "/" + object.placement().key()), live = true, content = @`
 @template.objects.heading(visit = visit, link = object.link().withIfMatch(object.placement().etag()), price = object.price())
 <section>
 <h2>Location</h2>
@@ -15,7 +15,7 @@
 <div><dt>What next</dt><dd>${object.next()}</dd></div>
 </dl>
 @if(object.canComeBack())
-<form class="deeds" hx-post="/objects/${object.placement().bucket()}/recall" hx-target="next .answer" hx-disabled-elt="find button">
+<form class="deeds" hx-post="/objects/${object.placement().bucket()}/recall" hx-target="next .answer">
 <input type="hidden" name="key" value="${object.placement().key()}">
 <details>
 <summary>Recall this object…</summary>

@@ -66,6 +66,6 @@
 </table>
 <div class="title pager">
 <p>${Words.count(row, "row")}${page.cursor().isEmpty() ? "" : ", and more follow"}. @if(folder.isFlat())Search, sorting and export cover ${folder.prefix().isEmpty() ? "the whole bucket" : "this folder and all its subfolders"}.@elseif(visit.mayUseS3())Drop files or folders here to upload them; existing keys are overwritten.@endif</p>
-<div class="deeds">@if(page.sizes() != null && page.sizes().values().stream().anyMatch(size -> !size.complete()))<button hx-get="${folder.link("/rows")}&sizes=full" hx-target="#keys" hx-disabled-elt="this">Count all objects</button>@endif@if(!folder.cursor().isEmpty())<a class="button" href="${folder.withCursor("").link()}">First page</a>@endif@if(!page.cursor().isEmpty())<a class="button" href="${folder.withCursor(page.cursor()).link()}">Next page</a>@endif</div>
+<div class="deeds">@if(page.sizes() != null && page.sizes().values().stream().anyMatch(size -> !size.complete()))<button hx-get="${folder.link("/rows")}&sizes=full" hx-target="#keys">Count all objects</button>@endif@if(!folder.cursor().isEmpty())<a class="button" href="${folder.withCursor("").link()}">First page</a>@endif@if(!page.cursor().isEmpty())<a class="button" href="${folder.withCursor(page.cursor()).link()}">Next page</a>@endif</div>
 </div>
 @endif

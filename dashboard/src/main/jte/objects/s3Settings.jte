@@ -11,6 +11,7 @@
 !{var lock = settings.get("object-lock");}
 @template.objects.card(id = "lock", title = "Object lock", help = "Protects versions from deletion. It needs versioning, and cannot be turned off.", state = lock.document().isEmpty() ? "Off" : "Enabled", problem = lock.problem(), content = @`
 <form class="fields" hx-post="${lock.action()}" hx-confirm="Object lock cannot be turned off. Nobody can delete a version under compliance retention before it ends. Continue?">
+@template.part.seen(version = lock.document())
 <label>Default retention <select name="mode"><option value="" selected="${lock.elementText("Mode").equals("")}">None</option><option value="GOVERNANCE" selected="${lock.elementText("Mode").equals("GOVERNANCE")}">Governance</option><option value="COMPLIANCE" selected="${lock.elementText("Mode").equals("COMPLIANCE")}">Compliance</option></select></label>
 <label>Period <input name="period" type="number" min="1" required value="${lock.elementText("Mode").isEmpty() ? "30" : lock.elementText("Days") + lock.elementText("Years")}"></label>
 <label>Unit <select name="unit"><option>Days</option><option selected="${!lock.elementText("Years").isEmpty()}">Years</option></select></label>
@@ -21,6 +22,7 @@
 !{var algorithm = encryption.elementText("SSEAlgorithm");}
 @template.objects.card(id = "encryption", title = "Default encryption", help = "Applies to new objects whose request names no encryption. With none, the setting encryption.always decides.", state = algorithm.isEmpty() ? "None" : algorithm, problem = encryption.problem(), content = @`
 <form class="fields" hx-post="${encryption.action()}">
+@template.part.seen(version = encryption.document())
 <label>Type <select name="algorithm"><option value="" selected="${algorithm.equals("")}">None</option><option value="AES256" selected="${algorithm.equals("AES256")}">SSE-S3</option><option value="aws:kms" selected="${algorithm.equals("aws:kms")}">SSE-KMS</option></select></label>
 <label>Key ID, for SSE-KMS <input name="kmsKey" value="${encryption.elementText("KMSMasterKeyID")}"></label>
 <div><button>Save encryption</button></div>

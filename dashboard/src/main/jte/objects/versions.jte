@@ -22,7 +22,7 @@
 @elseif(visit.mayUseS3() && latest)
 <button class="quiet" hx-post="${link.urlFor("undelete")}" hx-target="next .answer">Undelete</button>
 @elseif(visit.mayUseS3() && version.size() != null)
-<button class="quiet" hx-post="${link.withVersion(version.id()).urlFor("revert")}" hx-target="next .answer" hx-disabled-elt="this" hx-confirm="Copy this version over the current one?">Restore</button>
+<button class="quiet" hx-post="${link.withVersion(version.id()).urlFor("revert")}" hx-target="next .answer" hx-confirm="Copy this version over the current one?">Restore</button>
 @endif
 @if(visit.mayUseS3() && version.size() != null)
 <button class="quiet danger" hx-post="${link.withVersion(version.id()).withIfMatch(version.etag()).urlFor("delete")}" hx-target="next .answer" hx-confirm="Permanently delete the version of ${Words.formatTime(version.modified())}?">Remove</button>

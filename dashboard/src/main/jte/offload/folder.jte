@@ -13,5 +13,5 @@ on each node.</p>
 <label>SMB user <input name="username" autocomplete="off" placeholder="as stored, or DOMAIN\name"></label>
 <label>SMB password <input name="password" type="password" autocomplete="new-password"></label>
 <label>Bucket for the cold files <input name="bucket" required autocomplete="off" value="${view.proposedBucket()}"></label>
-<label>Exclude <input name="exclude" autocomplete="off" placeholder="none, or *.tmp, /scratch"
+<label>Exclude <input name="exclude" autocomplete="off" placeholder="such as *.tmp, /scratch"
 value="${view.proposedExcludes()}"></label>

@@ -29,7 +29,7 @@ destroy a guarded copy.</p>
   @endfor
   </tbody>
 </table>
-<form class="deeds" hx-target="#answer">
+<form class="deeds" hx-target="#answer" hx-inherit="hx-target">
   <input type="hidden" name="bucket" value="${bucket}"><input type="hidden" name="path" value="${path}">
   <button type="button" hx-post="/offload/ledger/revocations"
     hx-confirm="The links in the notes of ${scope} stop working. Continue?">Revoke the links</button>

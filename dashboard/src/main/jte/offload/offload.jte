@@ -4,7 +4,7 @@
 @param Visit visit
 @param OffloadView view
 !{var saving = view.saving(); var priced = saving.unpricedBuckets().isEmpty();}
-@template.layout(visit = visit, title = "Offload", command = view.step().command(), content = @`
+@template.layout(visit = visit, title = "Offload", command = view.step().command(), live = true, content = @`
 <div class="title"><h1>Offload a file server</h1>
 <form class="deeds" action="/offload"><input type="hidden" name="step" value="${view.step().parameter()}">
 <label>File server price, ${saving.currency()} per TiB-month

@@ -5,9 +5,9 @@
 @param OffloadView view
 <p>Copy the files that the bucket's <a href="/policies">policy</a> would tier straight to its
 <a href="/targets">target</a>. A survey suggests such a policy. You review a plan first, and the share is not changed.</p>
-<form class="fields setup" method="post" hx-post="/offload/shares" hx-target="#answer" hx-disabled-elt="find button">
+<form class="fields setup" method="post" hx-post="/offload/shares" hx-target="#answer">
 @template.offload.folder(view = view, name = "source")
-<label>Prefix in the bucket <input name="prefix" autocomplete="off" placeholder="none"></label>
+<label>Prefix in the bucket <input name="prefix" autocomplete="off" placeholder="empty for none"></label>
 <label>Repeat every <input name="every" autocomplete="off" placeholder="optional, such as 7d"></label>
 <div>@template.part.deed(visit = visit, needs = "operator", label = "Plan offload", look = "main")</div>
 </form>

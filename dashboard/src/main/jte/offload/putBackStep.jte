@@ -9,7 +9,7 @@ never overwritten. The ledger lists what was freed from
 <a href="/offload/ledger?bucket=${OffloadView.encode(NamespaceName.local(share.bucket()))}&amp;path=${OffloadView.encode(share.prefix())}">${share.folder()}</a>${share == view.shares().getLast() ? "." : ","}
 @endfor
 </p>
-<form class="fields setup" method="post" hx-post="/offload/put-backs" hx-target="#answer" hx-disabled-elt="find button">
+<form class="fields setup" method="post" hx-post="/offload/put-backs" hx-target="#answer">
 @template.offload.share(view = view)
 <label class="full">File or folder <input name="path" required autocomplete="off" placeholder="projects/2019/">
 <small>The path starts at the root of the share. A single dot means the whole share.</small></label>

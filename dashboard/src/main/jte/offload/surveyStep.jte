@@ -4,7 +4,7 @@
 @param Visit visit
 @param OffloadView view
 <p>See how much of a share is cold, and what it would cost at AWS, Azure and B2. A survey reads only metadata.</p>
-<form class="fields setup" method="post" hx-post="/offload/surveys" hx-target="#answer" hx-disabled-elt="find button">
+<form class="fields setup" method="post" hx-post="/offload/surveys" hx-target="#answer">
 @template.offload.folder(view = view, name = "folder")
 <label>Upload speed per second <input name="speed" autocomplete="off" placeholder="100MB"></label>
 @if(!view.targets().isEmpty())

@@ -9,7 +9,7 @@
 @param Content content
 <dialog id="${id}" aria-label="${title}">
 <h2>${title}</h2>
-<form class="fields" method="post" hx-post="${action}" hx-target="next .answer" hx-select="unset" hx-swap="innerHTML">
+<form class="fields" method="post" hx-post="${action}" hx-target="next .answer">
 ${content}
 <div class="deeds"><button type="button" data-close>Close</button>@template.part.deed(visit = visit, needs = "operator", label = label, look = look)</div>
 </form>

@@ -12,7 +12,7 @@
 <p class="path"><a href="/policies">Policies</a> /@if(active != null) <a href="/policies/${active.policy()}">${active.policy()}</a> /@endif</p>
 <div class="title"><h1>${draft.title()}</h1><p>@if(active != null)Version ${active.version()} is active. @endif Nothing changes until you apply.</p></div>
 @if(targets.isEmpty())
-<p class="notice warn">There is no target yet, so rules can hold or delete objects but not move them. <a href="/targets/new">Add a target</a></p>
+<p class="notice warn">There is no target yet, so a rule that moves objects cannot be applied. <a href="/targets/new">Add a target</a></p>
 @endif
 @if(!draft.note().isEmpty())<p class="notice">${draft.note()}</p>@endif
 @if(!draft.others().isEmpty())
@@ -20,6 +20,7 @@
 <ul>@for(var other : draft.others())<li><a href="/editor?${query}&into=${other.id()}">${other.label()}</a></li>@endfor</ul></div>
 @endif
 <form class="editor">
+    @template.part.seen(version = active == null ? null : active.text())
 <div class="card">
 @template.policy.sheet(text = draft.text())
 <div class="words" data-words="${String.join(" ", words)}"></div>

@@ -6,7 +6,7 @@
 @import io.spillway.dashboard.Words
 @param Visit visit
 @param Policies policies
-@template.layout(visit = visit, title = "Policies", command = "spillway policy list", content = @`
+@template.layout(visit = visit, title = "Policies", command = "spillway policy list", live = true, content = @`
 <div class="title"><h1>Policies</h1><a class="button main" href="/editor">Write a policy</a></div>
 @if(policies.policies().isEmpty())
 <section class="empty">@template.part.icon(name = "policy")
@@ -38,7 +38,7 @@
 <thead><tr><th scope="col">Bucket</th><th scope="col" class="wide">Account</th><th scope="col" class="n">Rules</th><th scope="col">Next run</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
 <tbody>
 @for(var lifecycle : policies.lifecycles())
-<tr><td><a href="/objects/${lifecycle.bucket()}">${lifecycle.bucket()}</a></td><td class="wide">${lifecycle.account()}</td><td class="n">${lifecycle.rules().size()}</td><td>@if(lifecycle.paused() == null)@template.part.time(at = lifecycle.next())@else paused since @template.part.time(at = lifecycle.paused())@endif</td><td><form hx-post="/policies/lifecycles/${lifecycle.bucket()}/${lifecycle.paused() == null ? "pause" : "resume"}" hx-target="#lifecycles" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "author", label = lifecycle.paused() == null ? "Pause" : "Resume")</form></td></tr>
+<tr><td><a href="/objects/${lifecycle.bucket()}">${lifecycle.bucket()}</a></td><td class="wide">${lifecycle.account()}</td><td class="n">${lifecycle.rules().size()}</td><td>@if(lifecycle.paused() == null)@template.part.time(at = lifecycle.next())@else paused since @template.part.time(at = lifecycle.paused())@endif</td><td><form hx-post="/policies/lifecycles/${lifecycle.bucket()}/${lifecycle.paused() == null ? "pause" : "resume"}" hx-target="#lifecycles">@template.part.deed(visit = visit, needs = "author", label = lifecycle.paused() == null ? "Pause" : "Resume")</form></td></tr>
 @endfor
 </tbody>
 </table>

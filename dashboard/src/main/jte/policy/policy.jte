@@ -7,18 +7,18 @@
 @param Visit visit
 @param InForce inForce
 !{var policy = inForce.policy();}
-@template.layout(visit = visit, title = policy.policy(), command = "spillway policy show " + Shell.quote(policy.policy()), content = @`
+@template.layout(visit = visit, title = policy.policy(), command = "spillway policy show " + Shell.quote(policy.policy()), live = true, content = @`
 <p class="path"><a href="/policies">Policies</a> /</p>
 <div class="title"><h1>${policy.policy()}</h1>
 <div class="deeds">
 <a class="button" href="/editor?policy=${policy.policy()}">Edit</a>
-<form hx-post="/policies/${policy.policy()}/run" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "author", label = "Run now", look = "main")</form>
+<form hx-post="/policies/${policy.policy()}/run" hx-target="next .answer">@template.part.deed(visit = visit, needs = "author", label = "Run now", look = "main")</form>
 @if(policy.state() == PolicyAnswer.State.PAUSED)
-<form hx-post="/policies/${policy.policy()}/resume" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "author", label = "Resume")</form>
+<form hx-post="/policies/${policy.policy()}/resume" hx-target="next .answer">@template.part.deed(visit = visit, needs = "author", label = "Resume")</form>
 @else
-<form hx-post="/policies/${policy.policy()}/pause" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "author", label = "Pause")</form>
+<form hx-post="/policies/${policy.policy()}/pause" hx-target="next .answer">@template.part.deed(visit = visit, needs = "author", label = "Pause")</form>
 @endif
-<form hx-post="/policies/${policy.policy()}/end" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "author", label = "Remove…", look = "danger")</form>
+<form hx-post="/policies/${policy.policy()}/end" hx-target="next .answer">@template.part.deed(visit = visit, needs = "author", label = "Remove…", look = "danger")</form>
 </div>
 </div>
 <p class="muted">@template.policy.state(state = policy.state()) Version ${policy.version()}, applied @template.part.time(at = policy.since())</p>
@@ -81,7 +81,7 @@
 <thead><tr><th scope="col" class="n">Version</th><th scope="col">Applied</th><th scope="col">Text</th></tr></thead>
 <tbody>
 @for(var version : inForce.versions())
-<tr><td class="n">${version.version()}</td><td>@template.part.time(at = version.since())</td><td>@if(version.version() == policy.version())active@else<a href="/editor?policy=${policy.policy()}&version=${version.version()}">View or roll back</a>@if(visit.hasRole("author")) <button class="quiet" hx-post="/policies/${policy.policy()}/versions/${version.version()}/quote" hx-target="#way-back" hx-disabled-elt="this">Recall data…</button>@endif@endif</td></tr>
+<tr><td class="n">${version.version()}</td><td>@template.part.time(at = version.since())</td><td>@if(version.version() == policy.version())active@else<a href="/editor?policy=${policy.policy()}&version=${version.version()}">View or roll back</a>@if(visit.hasRole("author")) <button class="quiet" hx-post="/policies/${policy.policy()}/versions/${version.version()}/quote" hx-target="#way-back">Recall data…</button>@endif@endif</td></tr>
 @endfor
 </tbody>
 </table>

@@ -8,5 +8,5 @@
 @else
 <p>Later versions have moved ${Words.size(quote.bytes())} that version ${version} would keep local.@if(quote.price().isEmpty()) The price is unknown.@endif Roll the policy back too, or it moves them again after 30 days.</p>
 <p class="muted">A class with a minimum storage duration also charges for the remaining days.</p>
-<button class="main" hx-post="/policies/${policy}/versions/${version}/recall" hx-target="closest .answer" hx-disabled-elt="this">Recall ${Words.count(quote.objects(), "object")}${quote.price().isEmpty() ? "" : " for " + quote.price()}</button>
+<button class="main" hx-post="/policies/${policy}/versions/${version}/recall" hx-target="closest .answer">Recall ${Words.count(quote.objects(), "object")}${quote.price().isEmpty() ? "" : " for " + quote.price()}</button>
 @endif

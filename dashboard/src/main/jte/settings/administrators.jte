@@ -6,7 +6,7 @@
 @template.settings.menu(visit = visit, here = "administrators")
 <p>These keys give access to the dashboard and the admin API. The token in the data directory also works.</p>
 <div class="answer" id="answer" aria-live="polite"></div>
-<div id="administrators" hx-get="/settings/administrators" hx-trigger="keys-changed from:body" hx-select="#administrators" hx-swap="outerHTML" hx-disinherit="*">
+<div id="administrators" hx-get="/settings/administrators" hx-trigger="keys-changed from:body" hx-select="#administrators" hx-swap="outerHTML">
 @if(administrators.keys().isEmpty())
 <p>No admin keys yet. Create one for each person, so that the audit log names them.</p>
 @else
@@ -22,7 +22,7 @@
 </div>
 <section>
 <h2>Create a key</h2>
-<form class="fields" hx-post="/settings/administrators" hx-target="#answer" hx-disabled-elt="find button">
+<form class="fields" hx-post="/settings/administrators" hx-target="#answer">
 <label>Name <input name="name" required autocomplete="off" placeholder="anna"></label>
 <label>Role <select name="role"><option value="viewer">viewer: read-only access</option><option value="author">author: writes and runs policies, recalls objects</option><option value="operator">operator: full access</option></select></label>
 <div>@template.part.deed(visit = visit, needs = "operator", label = "Create admin key", look = "main")</div>

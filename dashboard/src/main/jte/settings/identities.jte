@@ -10,12 +10,12 @@
 <form class="find"><label for="account">Account</label><select id="account" name="account">@for(var account : view.accounts())<option selected="${account.equals(view.account())}">${account}</option>@endfor</select><button>Show</button></form>
 @endif
 <div class="answer" id="answer" aria-live="polite"></div>
-<section id="users" hx-get="/settings/identities?account=${view.account()}" hx-trigger="keys-changed from:body" hx-select="#users" hx-swap="outerHTML" hx-disinherit="*">
+<section id="users" hx-get="/settings/identities?account=${view.account()}" hx-trigger="keys-changed from:body" hx-select="#users" hx-swap="outerHTML">
 <div class="title"><h2>Users of account ${view.account()}</h2><button class="main" data-dialog="user">Add user</button></div>
 @if(view.users().isEmpty())
 <div class="empty">@template.part.icon(name = "key")<p>No users yet. A user has its own access keys, and can do only what its policies allow.</p></div>
 @else
-<table class="stack" data-plain hx-target="#answer" hx-swap="innerHTML show:top">
+<table class="stack" data-plain hx-target="#answer" hx-inherit="hx-target">
 <thead><tr><th scope="col">User</th><th scope="col">Policies</th><th scope="col">Active keys</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
 <tbody>
 @for(var user : view.users())
@@ -50,7 +50,8 @@
 @else
 <form hx-post="${view.path()}/policies" hx-target="next .answer">
 <input type="hidden" name="name" value="${policy.name()}">
-<textarea name="document" rows="12" spellcheck="false" aria-label="Document of ${policy.name()}">${policy.document()}</textarea>
+@template.part.seen(version = policy.document())
+<textarea name="document" data-draft="policy ${policy.name()}" rows="12" spellcheck="false" aria-label="Document of ${policy.name()}">${policy.document()}</textarea>
 <div class="deeds"><button>Save changes</button><button type="button" class="danger" hx-post="${view.path()}/policies/${AdminClient.encode(policy.name())}/delete" hx-confirm="Delete ${policy.name()} with all its versions?">Delete policy</button></div>
 </form>
 <div class="answer" aria-live="polite"></div>
@@ -84,7 +85,7 @@
 `)
 @template.part.operatorDialog(visit = visit, id = "policy", title = "New access policy", action = view.path() + "/policies", label = "Save policy", content = @`
 <label class="full">Name <input name="name" required autocomplete="off"><small>An existing policy of this name gets a new version.</small></label>
-<label class="full">Document <textarea name="document" rows="12" required spellcheck="false">{
+<label class="full">Document <textarea name="document" data-draft="new" rows="12" required spellcheck="false">{
   "Version": "2012-10-17",
   "Statement": [{
     "Effect": "Allow",

@@ -1,3 +1,4 @@
+@import io.spillway.dashboard.Words
 @import io.spillway.dashboard.SettingsPages.Keys
 @import io.spillway.dashboard.Visit
 @param Visit visit
@@ -8,11 +9,12 @@
 <p>Only the root key exists. Create one for each client, so that you can revoke them separately.</p>
 @endif
 <div class="answer" id="answer" aria-live="polite"></div>
-<table>
+<div id="key-list" class="card" hx-get="/settings" hx-trigger="keys-changed from:body" hx-select="#key-list" hx-swap="outerHTML">
+  <table>
 <thead><tr><th scope="col">Key</th><th scope="col" class="wide">Account</th><th scope="col">Permissions</th><th scope="col" class="wide">Expires</th><th scope="col">State</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
 <tbody>
 @for(var key : keys.keys())
-<tr><td><code>${key.accessKeyId()}</code></td><td class="wide">${key.account()}</td><td>${key.rights()}${key.scanner() ? "; scanner" : ""}</td><td class="wide">${key.ends() == null ? "never" : key.ends()}</td><td><span class="badge ${key.works() ? "good" : "warn"}">${key.works() ? "Active" : "Inactive"}</span></td><td>
+<tr><td><code>${key.accessKeyId()}</code></td><td class="wide">${key.account()}</td><td>${key.rights()}${key.scanner() ? "; scanner" : ""}</td><td class="wide">${key.ends() == null ? "never" : Words.formatEmbeddedTimes(key.ends())}</td><td><span class="badge ${key.works() ? "good" : "warn"}">${key.works() ? "Active" : "Inactive"}</span></td><td>
 @if(visit.hasRole("operator"))
 <details class="more"><summary>Change<span class="unseen"> ${key.accessKeyId()}</span></summary>
 <div class="deeds">
@@ -31,12 +33,13 @@
 @endfor
 </tbody>
 </table>
+  </div>
 <section>
 <h2>Create a key</h2>
-<form class="fields" hx-post="/settings/keys" hx-target="#answer" hx-disabled-elt="find button">
+<form class="fields" hx-post="/settings/keys" hx-target="#answer">
 <label>Account <input name="account" required autocomplete="off" placeholder="research"></label>
-<label>Only this bucket <input name="bucket" autocomplete="off" placeholder="any"></label>
-<label>Only this prefix <input name="prefix" autocomplete="off" placeholder="any"></label>
+<label>Only this bucket <input name="bucket" autocomplete="off" placeholder="empty for any"></label>
+<label>Only this prefix <input name="prefix" autocomplete="off" placeholder="empty for any"></label>
 <label>Expires after <input name="expires" autocomplete="off" placeholder="never, or 90d"></label>
 <label class="check"><input type="checkbox" name="readOnly" value="yes"> Read-only</label>
 <label class="check"><input type="checkbox" name="scanner" value="yes"> Scanner: policies ignore its reads</label>

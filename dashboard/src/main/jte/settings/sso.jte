@@ -7,7 +7,7 @@
 @template.settings.menu(visit = visit, here = "sso")
 @for(var provider : sso.providers().entrySet())
 <section>
-<div class="title"><h2>${provider.getKey().equals("ldap") ? "LDAP" : "OpenID Connect"}</h2><form hx-post="/settings/sso/${provider.getKey()}/test" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "operator", label = "Test connection")</form></div>
+<div class="title"><h2>${provider.getKey().equals("ldap") ? "LDAP" : "OpenID Connect"}</h2><form hx-post="/settings/sso/${provider.getKey()}/test" hx-target="next .answer">@template.part.deed(visit = visit, needs = "operator", label = "Test connection")</form></div>
 <p><code>${provider.getValue()}</code></p>
 <p class="muted">${provider.getKey().equals("ldap") ? "The test binds as the service account and reads both search bases." : "The test fetches the discovery document and signing keys. Only a login checks the client secret."}</p>
 <div class="answer" aria-live="polite"></div>

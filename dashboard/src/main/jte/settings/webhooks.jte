@@ -3,7 +3,7 @@
 @import io.spillway.dashboard.Words
 @param Visit visit
 @param Webhooks webhooks
-@template.layout(visit = visit, title = "Webhooks", command = "spillway webhook list", content = @`
+@template.layout(visit = visit, title = "Webhooks", command = "spillway webhook list", live = true, content = @`
 @template.settings.menu(visit = visit, here = "webhooks")
 <p>A webhook is an HTTP endpoint that receives bucket events. The owner of a bucket selects the events in its S3 notification configuration, and names the webhook by its ARN.</p>
 @if(webhooks.rows().isEmpty())
@@ -42,7 +42,7 @@
 </details>
 @endif
 <div class="deeds">
-<form hx-post="/settings/webhooks/${webhook.name()}/test" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "operator", label = "Send a test event")</form>
+<form hx-post="/settings/webhooks/${webhook.name()}/test" hx-target="next .answer">@template.part.deed(visit = visit, needs = "operator", label = "Send a test event")</form>
 @if(visit.hasRole("operator"))
 <details class="more"><summary>Remove…<span class="unseen"> ${webhook.name()}</span></summary><button class="quiet" hx-post="/settings/webhooks/${webhook.name()}/remove" hx-confirm="Remove this webhook? It will get no more events." hx-target="next .answer">Stop sending events to ${webhook.name()}</button></details>
 @endif
@@ -52,7 +52,7 @@
 @endfor
 <section>
 <h2>Add a webhook</h2>
-<form class="fields" hx-post="/settings/webhooks" hx-target="next .answer" hx-disabled-elt="find button">
+<form class="fields" hx-post="/settings/webhooks" hx-target="next .answer">
 <label>Name <input name="name" required autocomplete="off" placeholder="indexer"></label>
 <label>Address <input name="url" type="url" required autocomplete="off" placeholder="https://hooks.example.com/events" size="36"></label>
 <label>For buckets of account <input name="account" autocomplete="off" placeholder="default, or * for all"></label>

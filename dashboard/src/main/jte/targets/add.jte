@@ -15,7 +15,7 @@
 @endfor
 </ul></nav>
 <section>
-<form class="fields" method="post" hx-post="/targets/new" hx-target="next .answer" hx-disabled-elt="find button">
+<form class="fields" method="post" hx-post="/targets/new" hx-target="next .answer">
 <h2>Location</h2>
 <label>Name <input name="name" required pattern="[a-z0-9\-]{1,63}" autocomplete="off" placeholder="cold"><small>Used in rules: a-z, 0-9 and hyphens.</small></label>
 @template.targets.fields(fields = chosen.form().location())

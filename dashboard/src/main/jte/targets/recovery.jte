@@ -9,7 +9,7 @@
 <section>
 <h2>No key, or lost it?</h2>
 <p>The old key stops working when you confirm a new one. No object data is rewritten.</p>
-<form hx-post="/targets/recovery-key/rotate" hx-target="#recovery" hx-confirm="Create a new recovery key?" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "operator", label = "Create new key")</form>
+<form hx-post="/targets/recovery-key/rotate" hx-target="#recovery" hx-confirm="Create a new recovery key?">@template.part.deed(visit = visit, needs = "operator", label = "Create new key")</form>
 </section>
 </div>
 `)

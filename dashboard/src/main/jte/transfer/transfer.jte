@@ -9,7 +9,7 @@
 @param TransferPages.Shown shown
 !{var job = shown.job(); var plan = job.plan(); var busy = TransferPages.Shown.isBusy(job);}
 @template.layout(visit = visit, title = Words.capitalize(job.kind()), command = "spillway job show " + job.transfer(), content = @`
-<div id="now" hx-get="/transfers/${job.transfer()}?refresh" hx-trigger="every ${busy ? "1s" : "300s"}" hx-select="#now" hx-swap="outerHTML">
+<div id="now" hx-get="/transfers/${job.transfer()}?refresh" hx-trigger="every ${busy ? "1s" : "5s"}" hx-select="#now" hx-swap="outerHTML">
 @if(job.selection() == null)
 <p class="path"><a href="/transfers">Import and export</a> /</p>
 @else
@@ -36,7 +36,7 @@
 @elseif(!busy)
 <button class="main" hx-post="/transfers/${job.transfer()}/resume" hx-target="#answer" hx-confirm="${job.state() == WorkState.READY && plan.locks() != null ? Remedies.forPage(plan.locks()) + " Start the import?" : null}">${job.state() == WorkState.READY ? "Start" : "Resume"}</button>
 @endif
-<button class="danger" hx-post="/transfers/${job.transfer()}/cancel" hx-target="#answer">Cancel</button>
+<button class="danger" hx-post="/transfers/${job.transfer()}/cancel" hx-target="#answer" hx-confirm="${job.state() == WorkState.READY ? "Discard this plan?" : "Cancel this transfer? What it has copied stays, and it cannot be resumed."}">Cancel</button>
 </div>
 @endif
 @if(job.report() != null && job.state() == WorkState.DONE)
@@ -85,12 +85,12 @@
 @for(var count : job.findings())
 !{var names = shown.of(count);}
 @if(names.isEmpty())
-<p class="${count.problem() ? "alarm" : null}">${Words.capitalize(count.outcome())} (${Words.count(count.count())})</p>
+<p class="${count.problem() ? "alarm" : null}">${Remedies.forPage(Words.capitalize(count.outcome()))} (${Words.count(count.count())})</p>
 @else
-<details><summary class="${count.problem() ? "alarm" : null}">${Words.capitalize(count.outcome())} (${names.size() < count.count() ? "the first " + names.size() + " of " : ""}${Words.count(count.count())})</summary>
+<details><summary class="${count.problem() ? "alarm" : null}">${Remedies.forPage(Words.capitalize(count.outcome()))} (${names.size() < count.count() ? "the first " + names.size() + " of " : ""}${Words.count(count.count())})</summary>
 <ul>
 @for(var finding : names)
-<li class="key"><code>${finding.name()}</code> ${finding.detail()}</li>
+<li class="key"><code>${finding.name()}</code> ${Remedies.forPage(finding.detail())}</li>
 @endfor
 </ul>
 </details>

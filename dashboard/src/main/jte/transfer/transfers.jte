@@ -32,14 +32,14 @@
 <li><a href="/transfers?form=s3" aria-current="${form.equals("s3") ? "page" : null}">Import an S3 bucket</a></li>
 <li><a href="/transfers?form=export" aria-current="${form.equals("export") ? "page" : null}">Export to a folder</a></li>
 </ul></nav>
-<form class="fields setup" method="post" hx-post="/transfers/${form.equals("export") ? "export" : "import"}" hx-target="next .answer" hx-disabled-elt="find button">
+<form class="fields setup" method="post" hx-post="/transfers/${form.equals("export") ? "export" : "import"}" hx-target="next .answer">
 @if(form.equals("s3"))
 <label>Source <input name="source" required autocomplete="off" placeholder="s3://old-bucket"></label>
 <label>Endpoint <input name="endpoint" type="url" autocomplete="off" placeholder="empty for AWS"></label>
 <label>Region <input name="region" autocomplete="off" placeholder="us-east-1"></label>
 <label>Access key ID <input name="aws_access_key_id" autocomplete="off" placeholder="empty for a public bucket"></label>
 <label>Secret access key <input name="aws_secret_access_key" type="password" autocomplete="new-password"></label>
-<label>Private CA <textarea name="sourceCa" rows="1" placeholder="none, or PEM"></textarea></label>
+<label>Private CA <textarea name="sourceCa" rows="1" placeholder="PEM"></textarea></label>
 @else
 @if(folders.isEmpty())
 <p class="notice warn">No folder is allowed yet. Run <code>${allow}</code> on each node. It takes effect at once.</p>
@@ -47,7 +47,7 @@
 <label class="full">Folder on the appliance <input name="${form.equals("export") ? "folder" : "source"}" required autocomplete="off" placeholder="/mnt/share">@if(!folders.isEmpty())<small class="key">Allowed: ${folders}. For more, run <code>${allow}</code> on each node.</small>@endif</label>
 @endif
 <label>${form.equals("export") ? "Source" : "Destination"} bucket <input name="bucket" required autocomplete="off" placeholder="archive"></label>
-<label>${form.equals("export") ? "Source" : "Destination"} prefix <input name="prefix" autocomplete="off" placeholder="none"></label>
+<label>${form.equals("export") ? "Source" : "Destination"} prefix <input name="prefix" autocomplete="off" placeholder="empty for none"></label>
 <details><summary>Options</summary><div class="fields">
 @if(form.equals("export"))<label>As of <input name="asOf" autocomplete="off" placeholder="now, or yesterday 18:00"></label>
 <label class="check"><input type="checkbox" name="keepFolderMode" value="yes"> Leave the folder's permissions as they are</label>@endif

@@ -44,8 +44,10 @@ public class Assets {
             setup.css
             system.css
             functions.css
+            live.js
+            controls.js
+            drafts.js
             functions.js
-            system.js
             pages.js
             tables.js
             charts.js

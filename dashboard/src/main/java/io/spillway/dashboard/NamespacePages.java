@@ -3,6 +3,7 @@ package io.spillway.dashboard;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import gg.jte.generated.precompiled.JtenamespacesGenerated;
 import io.micronaut.http.HttpRequest;
@@ -49,7 +50,10 @@ public class NamespacePages {
         Map<String, Object> fields = new HashMap<>(
                 Visit.nonBlankFields(form, "name", "region", "domain", "storagePolicy", "slots"));
         fields.computeIfPresent("slots", (_, slots) -> List.of(slots.toString().split("[, ]+")));
-        PageAccess.currentVisit(request).execute(NamespaceCalls.create(fields));
+        Visit visit = PageAccess.currentVisit(request);
+        Overwrite.askIfTaken(request, form, "Namespace",
+                Stream.of(visit.call(NamespaceCalls.list())).map(NamespaceAnswer::name));
+        visit.execute(NamespaceCalls.create(fields));
         return Visit.reloadPage();
     }
 

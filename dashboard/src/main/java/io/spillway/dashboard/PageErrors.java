@@ -6,9 +6,13 @@ import gg.jte.generated.precompiled.part.JterefusalGenerated;
 import io.micronaut.http.HttpRequest;
 import io.micronaut.http.HttpResponse;
 import io.micronaut.http.HttpStatus;
+import io.micronaut.http.MutableHttpResponse;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Error;
+import io.micronaut.http.annotation.Filter;
 import io.micronaut.http.annotation.Produces;
+import io.micronaut.http.annotation.ResponseFilter;
+import io.micronaut.http.annotation.ServerFilter;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 
@@ -37,11 +41,16 @@ class PageErrors {
     }
 
     @Error(global = true)
+    HttpResponse<?> onUnconfirmed(HttpRequest<?> request, Overwrite.Unconfirmed e) {
+        return show(request, HttpStatus.CONFLICT, String.valueOf(e.getMessage())).header(Overwrite.HEADER, e.version());
+    }
+
+    @Error(global = true)
     HttpResponse<?> onUnreachable(HttpRequest<?> request, UnreachableException e) {
         return show(request, HttpStatus.BAD_GATEWAY, String.valueOf(e.getMessage()));
     }
 
-    private HttpResponse<?> show(HttpRequest<?> request, HttpStatus status, String message) {
+    private MutableHttpResponse<?> show(HttpRequest<?> request, HttpStatus status, String message) {
         if (request.getHeaders().contains("HX-Request")) {
             return Visit.renderHtml(status, out -> JterefusalGenerated.render(out, null, message));
         }
@@ -49,5 +58,26 @@ class PageErrors {
                 ? Visit.renderHtml(status, out -> JteloginGenerated.render(out, null, message, externalLogin))
                 : Visit.renderHtml(status,
                         out -> JteproblemGenerated.render(out, null, PageAccess.currentVisit(request), message));
+    }
+
+    /** Replaces the JSON with which the framework reports a malformed request or a defect. */
+    @ServerFilter(Filter.MATCH_ALL_PATTERN)
+    static final class FrameworkErrors {
+        private final PageErrors pages;
+
+        FrameworkErrors(PageErrors pages) {
+            this.pages = pages;
+        }
+
+        @ResponseFilter
+        HttpResponse<?> explain(HttpRequest<?> request, HttpResponse<?> response) {
+            if (response.code() < HttpStatus.BAD_REQUEST.getCode() || !PageAccess.isDashboardRequest(request)
+                    || PageAccess.isBeforeLogin(request) || response.body() == null
+                    || response.body() instanceof String) {
+                return response;
+            }
+            return pages.show(request, response.status(), "The dashboard could not process this request (status "
+                    + response.code() + "). Reload the page; if it happens again, see the node's log.");
+        }
     }
 }

@@ -1,7 +1,10 @@
 package io.spillway.dashboard;
 
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Rewords the API's advice about command-line options for the dashboard's forms. Whole commands stay as they are. */
 public final class Remedies {
@@ -19,7 +22,51 @@ public final class Remedies {
             new Wording("; (add|write) --region", "; enter the region"),
             new Wording("\\b(check|correct|and) --(endpoint|path)", "$1 the $2"),
             new Wording("\\b(a|another) --(prefix|class)", "$1 $2"),
-            new Wording("repeat the command with valid --credentials", "try again with valid credentials"));
+            new Wording("repeat the command with valid --credentials", "try again with valid credentials"),
+            new Wording("repeat the command with", "repeat it with"),
+            new Wording("add --force", "select the check box"),
+            new Wording("--force (gives|skips)", "the check box $1"),
+            new Wording("^--(strict|unordered) (?=\")|; for several, give --\\S+ several times", ""),
+            new Wording("name one as BUCKET/KEY", "enter its key"),
+            new Wording("--credentials FILE", "credentials"),
+            new Wording("--include-snapshots copies them", "only the command line can copy them"),
+            new Wording("--elsewhere puts them here", "only the command line can put them here"));
+
+    /** The controls that stand for options. */
+    private static final Map<String, String> CONTROLS = """
+            account = Account
+            all = Also return missing files
+            all-folders = Keep attributes of all folders
+            allow-private = Allow a private or loopback address
+            bucket = Bucket
+            buckets = Buckets to replicate
+            ca = CA certificates
+            checksum = Compare checksums
+            class = Storage class
+            credentials = Credentials
+            endpoint = Endpoint
+            every = Repeat every
+            exclude = Exclude
+            grace = Grace period
+            idle = Idle time
+            into = New bucket
+            keep-folder-mode = Leave the folder's permissions as they are
+            memory = Memory limit
+            opaque-etags = Opaque ETags
+            overwrite = Overwrite newer data
+            path = Folder
+            prefix = Prefix
+            proxy = HTTP proxy
+            region = Region
+            role = IAM role
+            source-ca = Private CA
+            storage-policy = Storage policy
+            timeout = Timeout
+            """.lines().map(line -> line.split(" = ", 2))
+            .collect(Collectors.toMap(sides -> sides[0], sides -> sides[1]));
+    /** Matches a whole command or a quoted text, which both stay, or else an option. */
+    private static final Pattern OPTION = Pattern
+            .compile("\\b(?:spillway|az|aws) [a-z][^;\\n]*|\"[^\"]*\"|(?<![^ (])--([a-z-]+)(?![^ ,;:.)])");
 
     private record Wording(Pattern option, String field) {
         Wording(String option, String field) {
@@ -34,6 +81,7 @@ public final class Remedies {
         for (Wording wording : WORDINGS) {
             text = wording.option().matcher(text).replaceAll(wording.field());
         }
-        return text;
+        return OPTION.matcher(text).replaceAll(found -> Matcher.quoteReplacement(
+                CONTROLS.containsKey(found.group(1)) ? '"' + CONTROLS.get(found.group(1)) + '"' : found.group()));
     }
 }

@@ -163,7 +163,7 @@ public class SettingsPages {
     private static HttpResponse<String> renderNewKey(NewKeyAnswer key) {
         return Visit.renderHtml(out -> JtesecretGenerated.render(out, null,
                 "Key " + key.accessKeyId() + " of account " + key.account(), "Secret access key",
-                key.secretAccessKey()));
+                key.secretAccessKey())).header("HX-Trigger", "keys-changed");
     }
 
     public record Keys(List<KeyAnswer> keys) {}

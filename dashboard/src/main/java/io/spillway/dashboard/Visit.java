@@ -101,11 +101,11 @@ public final class Visit {
         return api.client(session.token(), browserAddress).in(namespace);
     }
 
-    /** Returns the named form fields that are not blank. */
+    /** Returns the named form fields that are not blank, with their {@link Quantities} as the API reads them. */
     public static Map<String, String> nonBlankFields(Map<String, String> form, String... names) {
         Map<String, String> given = new HashMap<>();
         for (String name : names) {
-            String value = form.getOrDefault(name, "").strip();
+            String value = Quantities.normalize(name, form.getOrDefault(name, "").strip());
             if (!value.isEmpty()) {
                 given.put(name, value);
             }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import gg.jte.generated.precompiled.part.JtenoteGenerated;
 import gg.jte.generated.precompiled.settings.JtewebhooksGenerated;
@@ -49,7 +50,10 @@ public class WebhookPages {
             throws UnreachableException, RefusedException {
         Map<String, Object> webhook = new HashMap<>(Visit.nonBlankFields(form, "name", "url", "account", "token"));
         webhook.put("inside", form.containsKey("inside"));
-        PageAccess.currentVisit(request).execute(WebhookCalls.add(webhook));
+        Visit visit = PageAccess.currentVisit(request);
+        Overwrite.askIfTaken(request, form, "Webhook",
+                Stream.of(visit.call(WebhookCalls.list())).map(WebhookAnswer::name));
+        visit.execute(WebhookCalls.add(webhook));
         return Visit.reloadPage();
     }
 

@@ -69,6 +69,12 @@ document.addEventListener('click', event => {
   }
 });
 
+// A plan that has expired, or that another change has outdated, is made again.
+document.body.addEventListener('refused', ({ target, detail }) => {
+  if (editor() && target.matches('#plan button') && [404, 409].includes(detail.status) && !detail.declined) {
+    htmx.trigger(editor(), 'outdated');
+  }
+});
 document.body.addEventListener('htmx:load', () => {
   if (editor()) {
     number();

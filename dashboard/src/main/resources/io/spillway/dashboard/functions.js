@@ -11,10 +11,13 @@ async function uploadModule(file, account) {
       method: 'POST',
       headers: { ...JSON.parse(document.body.getAttribute('hx-headers')), 'HX-Request': 'true', 'Content-Type': 'application/json' },
       body: JSON.stringify({ account, module: btoa(Array.from(bytes, byte => String.fromCharCode(byte)).join('')) }),
+    }).catch(() => {
+      throw new Error('The connection to the appliance failed. Try again.');
     });
     const text = await response.text();
     if (!response.ok) {
-      throw new Error(response.status === 401 ? 'The session has ended; log in again.' : new DOMParser().parseFromString(text, 'text/html').body.textContent);
+      throw new Error(response.status === 401 ? 'The session has ended; log in again.' : new DOMParser().parseFromString(text, 'text/html').querySelector('[data-reason]')?.textContent
+        ?? `The request ended with status ${response.status}. Reload the page.`);
     }
     parts.push(text);
   }
@@ -28,17 +31,16 @@ document.body.addEventListener('htmx:confirm', async event => {
   }
   event.preventDefault();
   const answer = form.nextElementSibling;
-  const button = form.querySelector('button.main');
-  button.disabled = true;
+  form.classList.add('htmx-request');
   answer.textContent = 'Uploading and compiling…';
   answer.scrollIntoView({ block: 'nearest' });
   try {
     form.elements.parts.value = await uploadModule(form.querySelector('[data-module]').files[0], form.elements.account.value);
-    await event.detail.issueRequest(true);
+    form.addEventListener('htmx:afterRequest', () => answer.lastChild?.nodeType === Node.TEXT_NODE && answer.lastChild.remove(), { once: true });
+    event.detail.issueRequest(true);
   } catch (error) {
-    answer.replaceChildren(Object.assign(document.createElement('p'), { className: 'alarm', textContent: error.message }));
-  } finally {
-    button.disabled = false;
-    answer.scrollIntoView({ block: 'nearest' });
+    form.classList.remove('htmx-request');
+    answer.replaceChildren();
+    htmx.trigger(form, 'htmx:failed', { message: error.message });
   }
 });

@@ -49,26 +49,36 @@ const firstBytes = async (url, count) => {
     const error = new DOMParser().parseFromString(await response.text(), 'text/html');
     throw new Error(error.querySelector('message, main .empty [role=alert]')?.textContent ?? `The S3 endpoint answered ${response.status}.`);
   }
-  // A part of a compressed body cannot be decoded.
-  return beginning(response.body.getReader(), count).catch(() => new Blob(['\0']));
+  return beginning(response.body.getReader(), count);
 };
 
-const content = async ({ kind, url }) => {
-  const bytes = await firstBytes(url, kind === 'text' ? PREVIEW_BYTES : 1);
+const isText = text => !text.includes('\0') && text.split('\uFFFD').length <= 2 + text.length / 10;
+
+// The browser decodes a Content-Encoding only from the start of a whole response, which is cancelled after the preview's bytes.
+const decodedBytes = url => fetch(url, { cache: 'no-store' }).then(response => response.ok ? beginning(response.body.getReader(), PREVIEW_BYTES) : null)
+  .catch(() => null);
+
+// The url gives the stored bytes. The encoded one also has the object's Content-Encoding, which may be false.
+const content = async ({ kind, url, encoded }) => {
+  const bytes = await firstBytes(url, kind === 'text' ? PREVIEW_BYTES : 4);
   const unsupported = make('p', { className: 'notice', textContent: 'This format has no preview. Download the object instead.' });
   switch (kind) {
     case 'download':
       location.assign(url);
       return [];
     case 'pdf':
-      return [make('a', { className: 'button', href: url, target: '_blank', rel: 'noreferrer', textContent: 'Open the PDF in a new tab' })];
+      return [make('a', { className: 'button', href: await bytes.text() === '%PDF' ? url : encoded ?? url, target: '_blank', rel: 'noreferrer', textContent: 'Open the PDF in a new tab' })];
     case 'text': {
-      const text = await bytes.text();
-      return text.includes('\0') ? [unsupported] : [make('pre', { textContent: text, tabIndex: 0 }),
-        make('small', { textContent: bytes.size < PREVIEW_BYTES ? '' : 'The first 64 KiB are shown.' })];
+      const shown = isText(await bytes.text()) || !encoded ? bytes : await decodedBytes(encoded) ?? bytes;
+      const text = await shown.text();
+      return isText(text) ? [make('pre', { textContent: text, tabIndex: 0 }),
+        make('small', { textContent: shown.size < PREVIEW_BYTES ? '' : 'The first 64 KiB are shown.' })] : [unsupported];
     }
-    default:
-      return [make(kind, { src: url, alt: 'Preview', controls: true, onerror: ({ target }) => target.replaceWith(unsupported) })];
+    default: {
+      const others = encoded ? [encoded] : [];
+      const onerror = ({ target }) => others.length ? target.setAttribute('src', others.pop()) : target.replaceWith(unsupported);
+      return [make(kind, { src: url, alt: 'Preview', controls: true, onerror })];
+    }
   }
 };
 
@@ -82,6 +92,8 @@ document.body.addEventListener('htmx:load', async ({ target }) => {
   }
 });
 
+document.body.addEventListener('download', ({ detail }) => location.assign(detail.value));
+
 document.addEventListener('click', ({ target }) => {
   if (target.id === 'copy-link') {
     // The clipboard API is missing on plain HTTP.
@@ -92,5 +104,6 @@ document.addEventListener('click', ({ target }) => {
       Version: '2012-10-17',
       Statement: [{ Effect: 'Allow', Principal: '*', Action: 's3:GetObject', Resource: `arn:aws:s3:::${target.dataset.policyExample.split('~').pop()}/public/*` }],
     }, null, 2);
+    target.form.elements.document.dispatchEvent(new Event('input', { bubbles: true }));
   }
 });

@@ -18,14 +18,45 @@ const step = async (name, path, fields) => {
   });
   const text = await response.text();
   if (!response.ok) {
-    const message = response.status === 401 ? 'The session has ended; log in again.' : new DOMParser().parseFromString(text, 'text/html').body.textContent;
+    const message = response.status === 401 ? 'The session has ended; log in again.' : new DOMParser().parseFromString(text, 'text/html').querySelector('[data-reason]')?.textContent
+      ?? `The request ended with status ${response.status}. Reload the page.`;
     throw Object.assign(new Error(message), { transient: response.status >= 500 });
   }
   return text;
 };
 
+const SHIFTS = [7, 12, 17, 22, 5, 9, 14, 20, 4, 11, 16, 23, 6, 10, 15, 21];
+const SINES = Int32Array.from({ length: 64 }, (_, step) => Math.abs(Math.sin(step + 1)) * 2 ** 32);
+
+// Returns the Content-MD5 (RFC 1321) that a bucket with retention demands. Browsers have no MD5, and no digest at all on plain HTTP.
+const md5 = async blob => {
+  const padded = new DataView((await blob.arrayBuffer()).transferToFixedLength(Math.ceil((blob.size + 9) / 64) * 64));
+  padded.setUint8(blob.size, 0x80);
+  padded.setBigUint64(padded.byteLength - 8, BigInt(blob.size) * 8n, true);
+  const state = Int32Array.of(0x67452301, 0xefcdab89, 0x98badcfe, 0x10325476);
+  for (let block = 0; block < padded.byteLength; block += 64) {
+    let a = state[0], b = state[1], c = state[2], d = state[3];
+    for (let step = 0; step < 64; step++) {
+      const round = step >> 4;
+      const mixed = round === 0 ? b & c | ~b & d : round === 1 ? d & b | ~d & c : round === 2 ? b ^ c ^ d : c ^ (b | ~d);
+      const word = (round === 0 ? step : round === 1 ? 5 * step + 1 : round === 2 ? 3 * step + 5 : 7 * step) & 15;
+      const sum = a + mixed + SINES[step] + padded.getInt32(block + 4 * word, true) | 0;
+      const shift = SHIFTS[4 * round + (step & 3)];
+      a = d;
+      d = c;
+      c = b;
+      b = b + (sum << shift | sum >>> 32 - shift) | 0;
+    }
+    state[0] += a;
+    state[1] += b;
+    state[2] += c;
+    state[3] += d;
+  }
+  return btoa(String.fromCharCode(...new Uint8Array(state.buffer)));
+};
+
 // Unlike fetch, XMLHttpRequest reports the progress of a request body.
-const put = (url, blob, progress) => new Promise((resolve, reject) => {
+const put = (url, blob, progress) => md5(blob).then(checksum => new Promise((resolve, reject) => {
   const { signal } = batch.cancellation;
   signal.throwIfAborted();
   const request = new XMLHttpRequest();
@@ -44,8 +75,9 @@ const put = (url, blob, progress) => new Promise((resolve, reject) => {
     reject(Object.assign(new Error(message), { transient: !signal.aborted && (!request.status || request.status >= 500) }));
   };
   request.open('PUT', url);
+  request.setRequestHeader('Content-MD5', checksum);
   request.send(blob);
-});
+}));
 
 const retry = async action => {
   for (let attempt = 1; ; attempt++) {

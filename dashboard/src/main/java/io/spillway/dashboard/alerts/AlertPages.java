@@ -3,6 +3,7 @@ package io.spillway.dashboard.alerts;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import gg.jte.generated.precompiled.alerts.JtealertsGenerated;
 import gg.jte.generated.precompiled.part.JtesuccessGenerated;
@@ -24,6 +25,7 @@ import io.spillway.admin.AlertChannelAnswer;
 import io.spillway.admin.StatusAnswer;
 import io.spillway.admin.call.AlertCalls;
 import io.spillway.admin.call.ClusterCalls;
+import io.spillway.dashboard.Overwrite;
 import io.spillway.dashboard.PageAccess;
 import io.spillway.dashboard.Visit;
 
@@ -60,7 +62,10 @@ public class AlertPages {
                 "password"));
         channel.putIfAbsent("url", form.get("scheme") + "://" + form.getOrDefault("server", "").strip());
         channel.put("inside", form.containsKey("inside"));
-        PageAccess.currentVisit(request).execute(AlertCalls.add(channel));
+        Visit visit = PageAccess.currentVisit(request);
+        Overwrite.askIfTaken(request, form, "Channel",
+                Stream.of(visit.call(AlertCalls.list())).map(AlertChannelAnswer::name));
+        visit.execute(AlertCalls.add(channel));
         return Visit.reloadPage();
     }
 

@@ -30,6 +30,8 @@ import io.spillway.admin.FunctionAnswer.FunctionQuotaAnswer;
 import io.spillway.admin.FunctionAnswer.FunctionRun;
 import io.spillway.admin.FunctionAnswer.FunctionVersionAnswer;
 import io.spillway.admin.call.FunctionCalls;
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.dashboard.Overwrite;
 import io.spillway.dashboard.PageAccess;
 import io.spillway.dashboard.Visit;
 
@@ -80,7 +82,14 @@ public class FunctionPages {
             }
         });
         fields.put("environment", parseKeyValueLines(form.getOrDefault("environment", "")));
-        PageAccess.currentVisit(request).execute(FunctionCalls.deploy(fields));
+        Visit visit = PageAccess.currentVisit(request);
+        String account = NamespaceName.local(String.valueOf(fields.getOrDefault("account", "default")));
+        Overwrite.askFirst(request, form, "Function " + fields.get("name"),
+                Stream.of(visit.call(FunctionCalls.list(Map.of())))
+                        .filter(known -> known.name().equals(fields.get("name"))
+                                && NamespaceName.local(known.account()).equals(account))
+                        .findAny().map(known -> Integer.toString(known.version().version())));
+        visit.execute(FunctionCalls.deploy(fields));
         return Visit.redirectTo("/functions/" + fields.getOrDefault("account", "default") + "/" + fields.get("name"));
     }
 

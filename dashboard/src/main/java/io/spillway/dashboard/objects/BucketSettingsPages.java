@@ -3,6 +3,7 @@ package io.spillway.dashboard.objects;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -32,6 +33,7 @@ import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.S3Calls;
 import io.spillway.admin.call.SiteCalls;
 import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.dashboard.Overwrite;
 import io.spillway.dashboard.PageAccess;
 import io.spillway.dashboard.PageAccess.ForTenants;
 import io.spillway.dashboard.Visit;
@@ -133,6 +135,10 @@ public class BucketSettingsPages {
             throw new RefusedException("The dashboard cannot change this setting; use an S3 client.", 404);
         }
         Visit visit = PageAccess.currentVisit(request);
+        if (form.containsKey(Overwrite.FIELD)) {
+            Overwrite.askFirst(request, form, "This setting",
+                    Optional.of(new Setting(bucket, kind, read(visit, bucket, kind), "").document()));
+        }
         String document = form.containsKey("editor")
                 ? form.getOrDefault("document", "").strip()
                 : BucketDocuments.of(kind, name -> form.getOrDefault(name, ""), read(visit, bucket, kind));

@@ -45,6 +45,8 @@ public class ContentPages {
     private static final int PREVIEW_SECONDS = 3600;
     /** The gateway allows cross-origin requests to a URL that is signed with this. */
     private static final String CROSS_ORIGIN = "&x-id=SpillwayDashboard";
+    /** Keeps the browser from decoding the object, which fails for a range and for a false Content-Encoding. */
+    private static final String AS_STORED = "&response-content-encoding=identity";
 
     static void allowContent(HttpRequest<?> request) throws UnreachableException, RefusedException {
         PageAccess.allowContentFrom(request,
@@ -56,9 +58,10 @@ public class ContentPages {
     HttpResponse<String> download(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
         ObjectLink object = ObjectLink.of(request, bucket);
-        String url = presign(request, "GET", object, S3Answer.attachment(object.name()) + CROSS_ORIGIN, URL_SECONDS)
+        String url = presign(request, "GET", object, S3Answer.attachment(object.name()) + AS_STORED + CROSS_ORIGIN,
+                URL_SECONDS)
                 .url();
-        return Visit.renderHtml(out -> JtecontentGenerated.render(out, null, "download", url));
+        return Visit.renderHtml(out -> JtecontentGenerated.render(out, null, "download", url, null));
     }
 
     @Post("/preview")
@@ -69,8 +72,9 @@ public class ContentPages {
         Preview preview = Preview.of(object.key());
         String query = (preview.isInline() ? "response-content-disposition=inline" : S3Answer.attachment(object.name()))
                 + preview.contentType().map(type -> "&response-content-type=" + encode(type)).orElse("");
-        String url = presign(request, "GET", object, query + CROSS_ORIGIN, PREVIEW_SECONDS).url();
-        return Visit.renderHtml(out -> JtecontentGenerated.render(out, null, preview.kind(), url));
+        String url = presign(request, "GET", object, query + AS_STORED + CROSS_ORIGIN, PREVIEW_SECONDS).url();
+        String encoded = presign(request, "GET", object, query + CROSS_ORIGIN, PREVIEW_SECONDS).url();
+        return Visit.renderHtml(out -> JtecontentGenerated.render(out, null, preview.kind(), url, encoded));
     }
 
     @Post("/share")

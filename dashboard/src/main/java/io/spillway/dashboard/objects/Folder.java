@@ -25,7 +25,7 @@ public record Folder(String bucket, String prefix, String view, String search, S
                 query.getFirst("after").orElse(""));
     }
 
-    Call<FolderAnswer> listingCall(int limit) {
+    public Call<FolderAnswer> listingCall(int limit) {
         return listingCall(limit, "quick");
     }
 

@@ -1,10 +1,14 @@
 package io.spillway.dashboard.offload;
 
 import java.math.BigDecimal;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import gg.jte.generated.precompiled.offload.JtefreeJobGenerated;
@@ -27,6 +31,7 @@ import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.FolderAnswer;
 import io.spillway.admin.OffloadedShareAnswer;
 import io.spillway.admin.SurveyAnswer.SurveyJobAnswer;
 import io.spillway.admin.TargetState;
@@ -41,6 +46,7 @@ import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.verdict.ShareClaims;
 import io.spillway.dashboard.PageAccess;
 import io.spillway.dashboard.Visit;
+import io.spillway.dashboard.objects.Folder;
 import io.spillway.dashboard.offload.OffloadView.Step;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +56,8 @@ import org.jspecify.annotations.Nullable;
 @Produces(Visit.HTML_MEDIA_TYPE)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class OffloadPages {
+    /** A percent sign or a control character, as the note of a freed folder writes it. */
+    private static final Pattern NOTE_ESCAPE = Pattern.compile("%(25|[01][0-9A-F]|7F|C2%[89][0-9A-F])");
 
     @Get
     HttpResponse<String> showStep(HttpRequest<?> request, @QueryValue(defaultValue = "survey") String step,
@@ -176,7 +184,21 @@ public class OffloadPages {
         Map<String, Object> fields = new HashMap<>(Map.of("path", form.getOrDefault("path", "")));
         fields.put("all", form.containsKey("all"));
         addSelectedShare(visit, form, fields);
+        fields.put("path", findPath(visit, String.valueOf(fields.get("bucket")),
+                String.valueOf(fields.getOrDefault("prefix", "")), form.getOrDefault("path", "")));
         return Visit.redirectTo("/transfers/" + visit.call(TransferCalls.planPutBack(fields)).transfer());
+    }
+
+    /** A folder's note spells 100%.docx as 100%25.docx. A file that really has the typed name comes first. */
+    private static String findPath(Visit visit, String bucket, String prefix, String typed)
+            throws UnreachableException, RefusedException {
+        String unescaped = NOTE_ESCAPE.matcher(typed).replaceAll(
+                escape -> Matcher.quoteReplacement(URLDecoder.decode(escape.group(), StandardCharsets.UTF_8)));
+        if (unescaped.equals(typed)) {
+            return typed;
+        }
+        FolderAnswer found = visit.call(Folder.at(bucket, prefix + typed).listingCall(1));
+        return found.objects().isEmpty() && found.folders().isEmpty() ? unescaped : typed;
     }
 
     private static void addSelectedShare(Visit visit, Map<String, String> form, Map<String, Object> fields)

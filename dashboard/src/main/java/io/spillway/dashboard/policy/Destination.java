@@ -43,11 +43,15 @@ public record Destination(Optional<PolicyAnswer> policy, String account, List<St
             }
         }
         if (governing.isEmpty() && ungoverned.isEmpty()) {
-            if (!bucket.isEmpty()) {
+            // An offload creates its bucket later, under the policy that covers its name.
+            policies.stream().filter(policy -> bucket.isEmpty()
+                    || policy.containers().stream()
+                            .anyMatch(pattern -> new Glob(NamespaceName.local(pattern)).matches(bucket)))
+                    .forEach(governing::add);
+            if (!bucket.isEmpty() && governing.isEmpty()) {
                 throw new RefusedException("there is no bucket " + bucket + "; choose one under Buckets",
                         HttpStatus.NOT_FOUND.getCode());
             }
-            governing.addAll(policies);
         }
         List<Destination> all = new ArrayList<>();
         ungoverned.forEach((account, names) -> {

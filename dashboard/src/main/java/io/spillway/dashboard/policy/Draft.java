@@ -3,6 +3,8 @@ package io.spillway.dashboard.policy;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 import io.micronaut.http.HttpStatus;
@@ -12,6 +14,7 @@ import io.spillway.admin.CheckAnswer;
 import io.spillway.admin.InsightsAnswer.InsightBar;
 import io.spillway.admin.InsightsAnswer.InsightChart;
 import io.spillway.admin.PolicyAnswer;
+import io.spillway.admin.SurveyAnswer.SurveyJobAnswer;
 import io.spillway.admin.call.PolicyCalls;
 import io.spillway.admin.call.SurveyCalls;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -28,6 +31,9 @@ import io.spillway.policy.yaml.YamlReader.MalformedYamlException;
  * @param others where the rule must also go to cover all the selected buckets
  */
 public record Draft(Optional<PolicyAnswer> policy, String text, String note, List<Destination> others) {
+    /** The tier rule of a policy that a survey or Insights proposes. */
+    private static final Pattern PROPOSED_RULE = Pattern
+            .compile("- name: (?<name>.+)\\s+when: (?<when>.+)\\s+then: \\{ tier: \"(?<target>[^\"]+)\" }");
 
     /** An active policy, or an earlier version of it. */
     static Draft ofPolicy(Visit visit, String name, long version) throws UnreachableException, RefusedException {
@@ -43,23 +49,46 @@ public record Draft(Optional<PolicyAnswer> policy, String text, String note, Lis
         return new Draft(Optional.of(policy), policy.text(), "", List.of());
     }
 
-    static Draft ofSuggestion(Visit visit, String bucket, String name) throws UnreachableException, RefusedException {
-        return visit.call(PolicyCalls.suggestions(bucket, "")).alternatives().stream()
+    static Draft ofSuggestion(Visit visit, String bucket, String name, List<String> targets)
+            throws UnreachableException, RefusedException {
+        String text = visit.call(PolicyCalls.suggestions(bucket, "")).alternatives().stream()
                 .filter(one -> one.name().equals(name)).findFirst()
-                .map(one -> new Draft(Optional.empty(), one.text(), "", List.of()))
                 .orElseThrow(
                         () -> new RefusedException("the suggestions have expired; open Insights and ask for them again",
-                                HttpStatus.NOT_FOUND.getCode()));
+                                HttpStatus.NOT_FOUND.getCode()))
+                .text();
+        return ofProposal(visit, text, bucket, targets, "");
     }
 
     /** Returns the policy of one of a survey's thresholds. */
-    static Draft ofSurvey(Visit visit, String id, String scenario) throws UnreachableException, RefusedException {
-        return Optional.ofNullable(visit.call(SurveyCalls.show(id)).result()).stream()
+    static Draft ofSurvey(Visit visit, String id, String scenario, List<String> targets)
+            throws UnreachableException, RefusedException {
+        SurveyJobAnswer job = visit.call(SurveyCalls.show(id));
+        String text = Optional.ofNullable(job.result()).stream()
                 .flatMap(survey -> survey.scenarios().stream()).filter(one -> one.name().equals(scenario)).findFirst()
-                .map(one -> new Draft(Optional.empty(), one.policy(), "Applying this policy copies nothing from the"
-                        + " share. Afterwards, continue with step 2 on the Offload page.", List.of()))
                 .orElseThrow(() -> new RefusedException("the survey has no such threshold; open it on the Offload page",
-                        HttpStatus.NOT_FOUND.getCode()));
+                        HttpStatus.NOT_FOUND.getCode()))
+                .policy();
+        return ofProposal(visit, text, job.bucket(), targets, "Applying this policy copies nothing from the"
+                + " share. Afterwards, continue with step 2 on the Offload page.");
+    }
+
+    /** Fits a proposed policy to this appliance: it names a target that exists, and joins the bucket's own policy. */
+    private static Draft ofProposal(Visit visit, String proposed, String bucket, List<String> targets, String note)
+            throws UnreachableException, RefusedException {
+        Matcher rule = PROPOSED_RULE.matcher(proposed);
+        if (!rule.find()) {
+            return new Draft(Optional.empty(), proposed, note, List.of());
+        }
+        String wanted = NamespaceName.local(rule.group("target"));
+        String target = targets.contains(wanted)
+                ? wanted
+                : targets.stream().findFirst().orElse(RuleTemplate.MISSING_TARGET);
+        String text = new StringBuilder(proposed).replace(rule.start("target"), rule.end("target"), target).toString();
+        return targets.isEmpty() || visit.call(PolicyCalls.check(text)).accepted()
+                ? new Draft(Optional.empty(), text, note, List.of())
+                : ofRule(visit, new RuleTemplate(rule.group("name"), "", rule.group("when"), RuleTemplate.TIER_ACTION)
+                        .withTarget(Optional.of(target)), bucket, "");
     }
 
     /** A rule for the objects of a bar on the Insights page. */

@@ -49,6 +49,7 @@ import io.spillway.admin.call.PolicyCalls;
 import io.spillway.admin.call.TargetCalls;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.dashboard.Forecast;
+import io.spillway.dashboard.Overwrite;
 import io.spillway.dashboard.PageAccess;
 import io.spillway.dashboard.Places;
 import io.spillway.dashboard.Visit;
@@ -78,7 +79,7 @@ public class EditorPage {
                 .toList();
         List<String> words = Stream.concat(targets.stream(), Stream.of(visit.call(PolicyCalls.keywords()))).toList();
         Draft draft = policy == null
-                ? newRule(request, targets.stream().findFirst())
+                ? newRule(request, targets)
                 : Draft.ofPolicy(visit, policy, version == null ? 0 : version);
         String query = Stream.of("bar", "template", "bucket")
                 .map(name -> name + "=" + AdminClient.encode(parameter(request, name)))
@@ -86,17 +87,18 @@ public class EditorPage {
         return Visit.renderHtml(out -> JteeditorGenerated.render(out, null, visit, draft, targets, words, query));
     }
 
-    private static Draft newRule(HttpRequest<?> request, Optional<String> target)
+    private static Draft newRule(HttpRequest<?> request, List<String> targets)
             throws UnreachableException, RefusedException {
         Visit visit = PageAccess.currentVisit(request);
+        Optional<String> target = targets.stream().findFirst();
         String bucket = parameter(request, "bucket");
         String into = parameter(request, "into");
         String bar = parameter(request, "bar");
         if (!parameter(request, "suggestion").isEmpty()) {
-            return Draft.ofSuggestion(visit, bucket, parameter(request, "suggestion"));
+            return Draft.ofSuggestion(visit, bucket, parameter(request, "suggestion"), targets);
         }
         if (!parameter(request, "survey").isEmpty()) {
-            return Draft.ofSurvey(visit, parameter(request, "survey"), parameter(request, "scenario"));
+            return Draft.ofSurvey(visit, parameter(request, "survey"), parameter(request, "scenario"), targets);
         }
         if (!bar.isEmpty()) {
             return Draft.ofBar(visit, bar, target, bucket, into);
@@ -219,10 +221,19 @@ public class EditorPage {
 
     /** Applies a plan. If the form includes the policy text, it must match the planned text. */
     @Post("/plans/{id}/apply")
-    HttpResponse<String> apply(HttpRequest<?> request, @PathVariable String id, @Body Map<String, String> form)
+    HttpResponse<String> apply(HttpRequest<?> request, @PathVariable String id,
+            @Nullable @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        Map<String, Object> seen = new HashMap<>(
-                form.containsKey("text") ? Map.of("text", policyText(form)) : Map.of());
+        Map<String, Object> seen = new HashMap<>();
+        // The removal of a policy has no form.
+        if (form != null && form.containsKey("text")) {
+            Visit visit = PageAccess.currentVisit(request);
+            String name = NamespaceName.local(visit.call(PolicyCalls.plan(id)).policy());
+            Overwrite.askFirst(request, form, "Policy " + name, Stream.of(visit.call(PolicyCalls.list()))
+                    .filter(active -> NamespaceName.local(active.policy()).equals(name)).findAny()
+                    .map(PolicyAnswer::text));
+            seen.put("text", policyText(form));
+        }
         if (request.getParameters().contains("confirmRetention")) {
             seen.put("confirmRetention", true);
         }

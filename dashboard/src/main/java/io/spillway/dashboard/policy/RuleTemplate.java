@@ -18,8 +18,8 @@ import io.spillway.policy.yaml.YamlReader.MalformedYamlException;
 public record RuleTemplate(String name, String description, String condition, String action) {
 
     static final String TIER_ACTION = "{ tier: TARGET }";
+    static final String MISSING_TARGET = "your-target";
     private static final String POOL_FULL_CONDITION = "pool.used > 0.80";
-    private static final String HOLD_ACTION = "{ hold: {} }";
     private static final String EXPIRE_ACTION = "{ expire: {} }";
 
     private static final String PROTECT_SETTINGS = "{ target: TARGET, every: 60s, history: 7d }";
@@ -62,17 +62,11 @@ public record RuleTemplate(String name, String description, String condition, St
         return action.equals(EXPIRE_ACTION);
     }
 
-    /**
-     * Without a target, a rule that would move objects holds them, so that the policy is valid. A capacity rule cannot,
-     * and asks for one.
-     */
+    /** Without a target, a rule that moves objects names a placeholder, so that it cannot be applied by mistake. */
     RuleTemplate withTarget(Optional<String> target) {
-        return !action.contains("TARGET")
-                ? this
-                : new RuleTemplate(name, description, condition,
-                        target.or(() -> Optional.of("your-target").filter(_ -> freesSpace()))
-                                .map(to -> action.replace("TARGET", quoteYamlScalar(to)))
-                                .orElse(condition.isEmpty() ? "{ history: 7d }" : HOLD_ACTION));
+        return new RuleTemplate(name, description, condition, target.isEmpty() && condition.isEmpty()
+                ? "{ history: 7d }"
+                : action.replace("TARGET", quoteYamlScalar(target.orElse(MISSING_TARGET))));
     }
 
     RuleTemplate onlyIn(String bucket) {

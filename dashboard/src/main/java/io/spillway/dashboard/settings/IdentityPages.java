@@ -34,6 +34,7 @@ import io.spillway.admin.call.AccessCalls;
 import io.spillway.admin.call.AccountCalls;
 import io.spillway.admin.call.IamCalls;
 import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.dashboard.Overwrite;
 import io.spillway.dashboard.PageAccess;
 import io.spillway.dashboard.Visit;
 
@@ -108,8 +109,12 @@ public class IdentityPages {
     @Post("/iam/{account}/policies")
     HttpResponse<String> savePolicy(HttpRequest<?> request, @PathVariable String account,
             @Body Map<String, String> form) throws UnreachableException, RefusedException {
-        PageAccess.currentVisit(request).execute(
-                IamCalls.savePolicy(account, form.getOrDefault("name", ""), form.getOrDefault("document", "")));
+        Visit visit = PageAccess.currentVisit(request);
+        String name = form.getOrDefault("name", "");
+        Overwrite.askFirst(request, form, "Policy " + name, Stream.of(visit.call(IamCalls.policies(account)))
+                .filter(policy -> !policy.builtIn() && policy.name().equalsIgnoreCase(name)).findAny()
+                .map(IamPolicy::document));
+        visit.execute(IamCalls.savePolicy(account, name, form.getOrDefault("document", "")));
         return Visit.reloadPage();
     }
 

@@ -20,12 +20,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 class RuleTemplateTest {
 
     @Test
-    void everyTemplateIsValidWithAndWithoutATarget() {
+    void everyTemplateIsValidUnlessItLacksItsTarget() {
         for (RuleTemplate template : RuleTemplate.ALL) {
             for (Optional<String> target : List.of(Optional.of("cold"), Optional.<String>empty())) {
-                if (template.freesSpace() && target.isEmpty()) {
+                if (template.action().contains("tier: TARGET") && target.isEmpty()) {
                     assertThat(new PolicyChecker().check(
-                            template.withTarget(target).asPolicy("capacity", "*", List.of("*")),
+                            template.withTarget(target).asPolicy("capacity", template.freesSpace() ? "*" : "default",
+                                    List.of("*")),
                             Set.of())).isInstanceOf(CheckResult.Rejected.class).asString().contains("your-target");
                     continue;
                 }
