@@ -12,7 +12,7 @@
 @param Forecast forecast
 !{var history = overview.history(); var cost = history.cost(); var held = overview.held(); long used = overview.capacity() - overview.free();}
 @template.layout(visit = visit, title = "Overview", command = "spillway status; spillway cluster stats --range " + history.range(), content = @`
-<div id="now" hx-get="/?refresh&range=${history.range()}" hx-trigger="news throttle:5s, every 10s" hx-select="#now" hx-select-oob="#rest" hx-swap="outerHTML">
+<div id="now" hx-get="/?refresh&range=${history.range()}" hx-trigger="news throttle:5s, every 10s" hx-select="#now" hx-select-oob="#forecast,#rest" hx-swap="outerHTML" hx-inherit="hx-select hx-select-oob hx-swap">
 <h1>Overview</h1>
 <p id="health" class="notice ${!overview.troubles().isEmpty() ? "bad" : overview.isEmpty() ? "" : "good"}"><strong>${overview.headline()}</strong> <span class="muted">${overview.checked()}</span></p>
 @template.part.alarms(alarms = overview.troubles())

@@ -5,7 +5,7 @@
 @import io.spillway.dashboard.Words
 @param Visit visit
 @param Sites sites
-@template.layout(visit = visit, title = "Sites", command = "spillway site status", content = @`
+@template.layout(visit = visit, title = "Sites", command = "spillway site status", live = true, content = @`
 <h1>Sites</h1>
 @if(sites.isAlone())
 <section class="empty">@template.part.icon(name = "site")<h2>There is no second site.</h2>

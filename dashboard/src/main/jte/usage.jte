@@ -6,7 +6,7 @@
 @param Visit visit
 @param Usage usage
 !{var all = usage.all();}
-@template.layout(visit = visit, title = "Usage", command = "spillway bucket usage", content = @`
+@template.layout(visit = visit, title = "Usage", command = "spillway bucket usage", live = true, content = @`
 <h1>Usage</h1>
 <section>
 <div class="title"><h2>Where the data is</h2><p>${Words.size(all.bytes())} in ${all.objects()}</p></div>

@@ -11,7 +11,7 @@
 !{var busy = !job.ended() && !ready && !waits && job.state() != WorkState.PAUSED;}
 !{var doubted = job.readiness() != null && !job.readiness().holds();}
 @template.layout(visit = visit, title = "Free the source", command = "spillway job show " + job.id(), content = @`
-<div id="now" hx-get="/offload/free-jobs/${job.id()}?refresh" hx-trigger="every ${busy ? "1s" : "300s"}"
+<div id="now" hx-get="/offload/free-jobs/${job.id()}?refresh" hx-trigger="every ${busy ? "1s" : "5s"}"
 hx-select="#now" hx-swap="outerHTML" hx-disinherit="*">
 <p class="path"><a href="/offload?step=free">Offload</a> /</p>
 <h1>Free the source</h1>

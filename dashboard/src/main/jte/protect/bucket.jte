@@ -55,7 +55,7 @@
 @if(history == null || history.since() == null)
 <p>This bucket has no history. If it has versioning, you can go back as far as its versions reach.</p>
 @else
-<p>The history reaches back to ${PastFolder.formatExactTime(history.since())}.@if(history.seconds() > 0) It keeps changes for ${Words.duration(Duration.ofSeconds(history.seconds()))}.@endif</p>
+<p>The history reaches back to ${PastFolder.formatExactTime(history.since().plusNanos(999_999_999))}.@if(history.seconds() > 0) It keeps changes for ${Words.duration(Duration.ofSeconds(history.seconds()))}.@endif</p>
 @endif
 @template.protect.moment(home = home, at = wave == null ? Instant.ofEpochSecond(Instant.now().getEpochSecond()) : wave.before())
 @if(history != null)

@@ -5,7 +5,7 @@
 @param ProtectionAnswer.Summary summary
 @param String exposed
 !{var buckets = summary.buckets();}
-@template.layout(visit = visit, title = "Protection", command = "spillway bucket protection", content = @`
+@template.layout(visit = visit, title = "Protection", command = "spillway bucket protection", live = true, content = @`
 <h1>Protection</h1>
 @if(!exposed.isEmpty())<p class="notice warn">${exposed}</p>@endif
 @if(!buckets.isEmpty())

@@ -11,7 +11,7 @@
 !{var home = ProtectionPages.link(visit, job.bucket()); var self = home + "/rollbacks/" + job.id(); var plan = job.planned(); var done = job.done();}
 !{boolean busy = job.state() == WorkState.PLANNING || job.state() == WorkState.RUNNING; boolean over = job.state().isOver();}
 @template.layout(visit = visit, title = "Rollback of " + job.bucket(), command = "spillway bucket rollback " + Shell.quote(job.bucket()) + " --to " + job.to() + (job.prefix().isEmpty() ? "" : (job.exact() ? " --key " : " --prefix ") + Shell.quote(job.prefix())), content = @`
-<div id="now" hx-get="${self}?refresh" hx-trigger="every ${busy ? "1s" : "300s"}" hx-select="#now" hx-swap="outerHTML" hx-disinherit="*">
+<div id="now" hx-get="${self}?refresh" hx-trigger="every ${busy ? "1s" : "5s"}" hx-select="#now" hx-swap="outerHTML" hx-disinherit="*">
 <p class="path"><a href="/protection">Protection</a> / <a href="${home}">${job.bucket()}</a> /</p>
 <h1>Rollback</h1>
 <p class="key"><span class="badge ${job.state() == WorkState.DONE ? "good" : job.state() == WorkState.FAILED ? "bad" : ""}">${Words.capitalize(job.state().label())}</span> @if(job.prefix().isEmpty())The whole bucket@else${job.exact() ? "Key" : "Folder"} <code>${job.prefix()}</code>@endif to ${PastFolder.formatExactTime(job.to())}</p>
