@@ -34,6 +34,7 @@ final class Console implements AutoCloseable {
     private final Playwright playwright;
     private final Page page;
     private final List<String> errors = new ArrayList<>();
+    private boolean agrees = true;
 
     private Console(Playwright playwright, Browser browser) {
         this.playwright = playwright;
@@ -52,7 +53,11 @@ final class Console implements AutoCloseable {
             if (!dialog.type().equals("confirm")) {
                 errors.add("a script opened a dialog: " + dialog.message());
             }
-            dialog.accept();
+            if (agrees) {
+                dialog.accept();
+            } else {
+                dialog.dismiss();
+            }
         });
     }
 
@@ -77,6 +82,11 @@ final class Console implements AutoCloseable {
     /** What the browser has logged. A test that provokes an error clears it. */
     List<String> errors() {
         return errors;
+    }
+
+    /** Sets the answer to the pages' questions, which is yes at first. */
+    void agree(boolean answer) {
+        agrees = answer;
     }
 
     /** Opens a path of the current appliance. */

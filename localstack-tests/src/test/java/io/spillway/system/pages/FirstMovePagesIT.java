@@ -77,7 +77,7 @@ class FirstMovePagesIT {
     @Order(1)
     void anEmptyApplianceGetsATargetDataAndAPolicyAndMovesObjects() {
         console.go("/editor");
-        shows("#check", "The policy is valid");
+        shows("#check", "your-target");
         click("Add a target");
         click("Folder");
         fill(Map.of("name", "cold", "path", folder.resolve("cold").toString()));
@@ -144,7 +144,8 @@ class FirstMovePagesIT {
         shows("#suggestions section:last-child", "Estimate for the next 12 months");
         assertThat(console.violations()).isEmpty();
         click("Edit the cautious policy");
-        shows("#check", "a bucket has one policy");
+        shows("h1", "Edit archive");
+        shows("#check", "The policy is valid");
         console.go("/policies");
         click("Keep disks under 80%");
         shows("#check", "The policy is valid");
