@@ -127,7 +127,9 @@ on('sendError', ({ detail: { elt, requestConfig } }) => {
     showFailure(elt, 'No answer.', 'The connection to the appliance failed. Check whether this took effect before you try again.', true);
   } else if (!requestConfig.path.includes('?refresh')) {
     showFailure(elt, 'No answer.', 'The connection to the appliance failed. The page keeps trying.', false);
-    setTimeout(repeats.get(elt), RETRY_MILLIS);
+    if (!elt.matches('[hx-trigger*=every]')) {
+      setTimeout(repeats.get(elt), RETRY_MILLIS);
+    }
   }
 });
 

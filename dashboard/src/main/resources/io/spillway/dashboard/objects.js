@@ -92,7 +92,14 @@ document.body.addEventListener('htmx:load', async ({ target }) => {
   }
 });
 
-document.body.addEventListener('download', ({ detail }) => location.assign(detail.value));
+// After a redirect, htmx keeps the button busy until the next page, which a download never brings.
+document.body.addEventListener('htmx:beforeOnLoad', event => {
+  const url = event.detail.xhr.getResponseHeader('HX-Redirect');
+  if (url?.includes('/zip/')) {
+    event.preventDefault();
+    location.assign(url);
+  }
+});
 
 document.addEventListener('click', ({ target }) => {
   if (target.id === 'copy-link') {

@@ -53,9 +53,7 @@ public class ZipPages {
         }
         String ticket = UUID.randomUUID().toString();
         pendingDownloads.put(ticket, S3Calls.archive(bucket, Folder.of(request, bucket).directory(), keys, folders));
-        // After a redirect the button would wait for a next page, which a download never brings.
-        return HttpResponse.<String>noContent().header("HX-Trigger",
-                "{\"download\":\"/objects/" + AdminClient.encode(bucket) + "/zip/" + ticket + "\"}");
+        return Visit.redirectTo("/objects/" + AdminClient.encode(bucket) + "/zip/" + ticket);
     }
 
     @Get(value = "/{ticket}", headRoute = false)
