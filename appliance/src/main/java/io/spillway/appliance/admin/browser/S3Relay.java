@@ -196,7 +196,8 @@ final class S3Relay implements AutoCloseable {
             outgoing.header(RelayedClient.OPERATOR_HEADER,
                     RelayedClient.operatorHeader(AccessFilter.authenticatedKey(caller).name()));
         }
-        if (!body.isEmpty()) {
+        // A bucket with default retention needs the checksum of an empty object too.
+        if (!body.isEmpty() || request.method().equals("PUT") && request.headers().isEmpty()) {
             outgoing.header("Content-MD5", md5(body));
         }
         return outgoing.build();
