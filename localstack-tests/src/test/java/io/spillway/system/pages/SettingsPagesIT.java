@@ -92,10 +92,11 @@ class SettingsPagesIT {
         Path wrong = Files.writeString(folder.resolve("password"), "wrong-secret");
         Map.of("smtps://" + server, "535", "smtp://127.0.0.1:" + mail.getSmtp().getPort(), "STARTTLS",
                 "smtps://localhost:" + mail.getSmtps().getPort(), "matching localhost").forEach((url, error) -> {
-                    assertThat(CommandProcess.within("alert", "add", "broken", url, "--from", "store@example.com",
+                    String name = "broken-" + error.length();
+                    assertThat(CommandProcess.within("alert", "add", name, url, "--from", "store@example.com",
                             "--to", "ops@example.com", "--user", "store", "--password-file", wrong, "--allow-private",
                             "--data", data).err()).isEmpty();
-                    assertThat(CommandProcess.within("alert", "test", "broken", "--data", data).err()).contains(error);
+                    assertThat(CommandProcess.within("alert", "test", name, "--data", data).err()).contains(error);
                 });
         assertThat(CommandProcess.within("alert", "history", "--json", "--data", data).out()).contains("535")
                 .doesNotContain("-secret");
