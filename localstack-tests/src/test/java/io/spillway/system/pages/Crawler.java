@@ -242,7 +242,8 @@ final class Crawler {
     }
 
     private boolean finish(Response response) {
-        boolean leaves = response.headers().containsKey("hx-redirect") && !response.url().contains("/zip") || response.headers().containsKey("hx-refresh")
+        boolean leaves = response.headers().containsKey("hx-redirect") && !response.url().contains("/zip")
+                || response.headers().containsKey("hx-refresh")
                 || "priced".equals(response.headers().get("hx-trigger")) && !page.url().contains("/editor");
         if (leaves) {
             page.waitForFunction("() => crawler.hasLeft()");

@@ -140,7 +140,8 @@ class EveryControlIT {
             fill(node);
             String invitation = CommandLine.of(folder.resolve("second")).json("site invite").get("token").asText();
             // A rollback or a batch that has started would change the pages while the crawler reads them.
-            var crawler = crawler(node, second, invitation, "/sites/invite|/(batches|rollbacks)/.*/start|^/prices/.*/delete");
+            var crawler = crawler(node, second, invitation,
+                    "/sites/invite|/(batches|rollbacks)/.*/start|^/prices/.*/delete");
 
             Set<String> faults = crawlInBothRoles(crawler, node);
 
