@@ -69,8 +69,9 @@ public record Draft(Optional<PolicyAnswer> policy, String text, String note, Lis
                 .orElseThrow(() -> new RefusedException("the survey has no such threshold; open it on the Offload page",
                         HttpStatus.NOT_FOUND.getCode()))
                 .policy();
-        return ofProposal(visit, text, job.bucket(), targets, "Applying this policy copies nothing from the"
-                + " share. Afterwards, continue with step 2 on the Offload page.");
+        return ofProposal(visit, text, Objects.requireNonNullElse(job.bucket(), "archive"), targets,
+                "Applying this policy copies nothing from the"
+                        + " share. Afterwards, continue with step 2 on the Offload page.");
     }
 
     /** Fits a proposed policy to this appliance: it names a target that exists, and joins the bucket's own policy. */
