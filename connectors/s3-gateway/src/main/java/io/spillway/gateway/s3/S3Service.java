@@ -16,6 +16,7 @@ import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.gateway.s3.access.AccessSettings;
 import io.spillway.gateway.s3.access.Acls;
 import io.spillway.gateway.s3.access.EarlyChecks;
+import io.spillway.gateway.s3.access.RelayedClient;
 import io.spillway.gateway.s3.access.S3Access;
 import io.spillway.gateway.s3.auth.RequestVerifier;
 import io.spillway.gateway.s3.auth.VerifiedRequest;
