@@ -1,6 +1,7 @@
 package io.spillway.system.services;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -219,12 +220,13 @@ final class ReverseProxyIT {
     @Test
     void alertsLinkToThePublicUrl() throws IOException {
         var received = new CompletableFuture<String>();
-        HttpServer hook = HttpServer.create(new InetSocketAddress(PROXY, 0), 0, "/", exchange -> {
-            try (exchange) {
-                received.complete(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
-                exchange.sendResponseHeaders(204, -1);
-            }
-        });
+        HttpServer hook = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral(PROXY), 0), 0, "/",
+                exchange -> {
+                    try (exchange) {
+                        received.complete(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+                        exchange.sendResponseHeaders(204, -1);
+                    }
+                });
         hook.start();
         try {
             cli.done("alert add hook --inside", "http://" + PROXY + ":" + hook.getAddress().getPort());
