@@ -37,8 +37,8 @@ public final class RootCredentials {
         this.file = file;
     }
 
-    /** @param former the key in the file, if the environment has changed since that was written */
-    public record RootKey(AccessKey current, Optional<AccessKey> former) {}
+    /** @param stored the key that the file had at the start */
+    public record RootKey(AccessKey current, Optional<AccessKey> stored) {}
 
     /** Returns the root key, creating its file at the first start. */
     public static RootKey loadOrCreate(Path dataDirectory, Map<String, String> environment,
@@ -49,7 +49,7 @@ public final class RootCredentials {
         if (kept.isEmpty()) {
             save(dataDirectory, current);
         }
-        return new RootKey(current, kept.filter(key -> !key.equals(current)));
+        return new RootKey(current, kept);
     }
 
     public static void save(Path dataDirectory, AccessKey key) throws CredentialsException {

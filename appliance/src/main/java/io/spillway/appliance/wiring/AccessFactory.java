@@ -52,10 +52,10 @@ final class AccessFactory {
             throws CredentialsException, ObjectStoreException {
         SealedAccessKeys keys = SealedAccessKeys.open(directory, directory::accessKeys, master, clock,
                 root.key().current().id());
-        if (root.key().former().isPresent()) {
-            replaceRootKey(root.key().former().get(), root.key().current(), keys);
-        } else {
+        if (root.key().stored().equals(Optional.of(root.key().current()))) {
             registerRootKey(root.key().current(), keys);
+        } else {
+            replaceRootKey(root.key().stored(), root.key().current(), keys);
         }
         return keys;
     }
@@ -91,12 +91,15 @@ final class AccessFactory {
     }
 
     /** The file changes last, so that the next start repeats an interrupted change, or corrects a refused one. */
-    private void replaceRootKey(AccessKey former, AccessKey root, SealedAccessKeys keys)
+    private void replaceRootKey(Optional<AccessKey> stored, AccessKey root, SealedAccessKeys keys)
             throws CredentialsException, ObjectStoreException {
-        if (keys.replaceRoot(former, root)) {
+        if (!keys.replaceRoot(stored.map(AccessKey::id), root)) {
+            LOG.warn("The key of SPILLWAY_ROOT_ACCESS_KEY, {}, was withdrawn or replaced, and stays invalid.",
+                    root.id());
+        } else if (stored.isPresent()) {
             RootCredentials.save(configuration.node().data(), root);
             LOG.warn("SPILLWAY_ROOT_ACCESS_KEY or its secret has changed, so the former root key {} no longer works.",
-                    former.id());
+                    stored.get().id());
         }
     }
 

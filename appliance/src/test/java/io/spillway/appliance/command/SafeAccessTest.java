@@ -147,6 +147,19 @@ class SafeAccessTest {
     }
 
     @Test
+    @Tag("slow")
+    void withoutItsFileANodeTakesTheKeyOfItsEnvironmentEvenAfterATypo() throws Exception {
+        start("127.0.0.1:0", rootKey("root", "right-secret")).close();
+        start("127.0.0.1:0", rootKey("root", "mistyped-secret")).close();
+        Files.delete(data.resolve("credentials"));
+
+        try (Appliance appliance = start("127.0.0.1:0", rootKey("root", "right-secret"))) {
+            assertThat(works(appliance, "root", "right-secret")).isTrue();
+            assertThat(works(appliance, "root", "mistyped-secret")).isFalse();
+        }
+    }
+
+    @Test
     void aHugeCredentialsFileIsRefused() throws Exception {
         start("127.0.0.1:0", Map.of()).close();
         try (var file = new RandomAccessFile(data.resolve("credentials").toFile(), "rw")) {

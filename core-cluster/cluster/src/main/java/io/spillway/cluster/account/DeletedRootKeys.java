@@ -27,13 +27,18 @@ record DeletedRootKeys(SharedState directory) {
         /** An operator deleted the key at this site. */
         OPERATOR,
         /** The peer no longer has the key, or the pairing ended. A later pairing may bring it back. */
-        PEER
+        PEER,
+        /** A node has started with another key in its environment. */
+        REPLACED
+    }
+
+    static boolean isLikeRoot(AccessKey key) {
+        return key.equals(new AccessKey(key.id(), key.secret(), AccountName.DEFAULT));
     }
 
     /** Releases from format level 25 on ignore the row. */
     void mark(AccessKey key, Cause cause) {
-        boolean likeRoot = key.equals(new AccessKey(key.id(), key.secret(), AccountName.DEFAULT));
-        if (likeRoot && directory.levels().current().isAtLeast(FormatLevel.V25)) {
+        if (isLikeRoot(key) && directory.levels().current().isAtLeast(FormatLevel.V25)) {
             Outcome.Applied _ = directory.propose(new KeepSetting(row(key), Optional.of(cause.name())))
                     .appliedTo("access key " + key.id(), "changed");
         }

@@ -303,35 +303,38 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
     }
 
     /**
-     * Registers a changed root key. It deletes a former secret of the same ID, and disables a former key of another ID.
+     * Registers a changed root key, and deletes the one that it replaces: that of the same ID, or of the former one.
      *
-     * @return false, without a change, if the new key was withdrawn or its ID belongs to a third key
+     * @param formerId empty if the node had no root key, as after the operator has removed its file. Only then does a
+     *     key return that was replaced earlier, so that a node with an outdated environment cannot bring it back.
+     * @return false, without a change, if the key was withdrawn or its ID belongs to an ordinary key
      */
-    public synchronized boolean replaceRoot(AccessKey former, AccessKey root) throws ObjectStoreException.Unavailable {
+    public synchronized boolean replaceRoot(Optional<String> formerId, AccessKey root)
+            throws ObjectStoreException.Unavailable {
         directory.awaitCurrent();
         if (find(root.id()).filter(root::equals).isEmpty()) {
             DecryptedKey holder = keys.entries().get(root.id());
-            if (deleted.find(root).isPresent() || (holder != null && !holder.key.equals(former))) {
+            if (deleted.find(root).filter(cause -> cause != DeletedRootKeys.Cause.REPLACED || formerId.isPresent())
+                    .isPresent()
+                    || (holder != null && (holder.key.equals(root) || !DeletedRootKeys.isLikeRoot(holder.key)))) {
                 return false;
             }
-            if (holder != null) {
-                deleted.mark(former, DeletedRootKeys.Cause.OPERATOR);
-                propose(former.id(), new RemoveAccessKey(former.id()));
-                keys.entries().remove(former.id());
-            }
+            removeRoot(root.id(), DeletedRootKeys.Cause.REPLACED);
             add(root, Optional.empty(), Optional.empty(), Optional.empty());
         }
-        if (find(former.id()).filter(former::equals).isPresent()) {
-            disableAt(former.id(), Optional.of(clock.instant()));
-        }
+        formerId.filter(id -> !id.equals(root.id())).ifPresent(id -> removeRoot(id, DeletedRootKeys.Cause.REPLACED));
         return true;
     }
 
     /** Deletes the root key of a former peer, even if it is this site's too. */
     public synchronized void removePeerRoot(String id) {
+        removeRoot(id, DeletedRootKeys.Cause.PEER);
+    }
+
+    private void removeRoot(String id, DeletedRootKeys.Cause cause) {
         DecryptedKey known = keys.entries().get(id);
         if (known != null) {
-            deleted.mark(known.key, DeletedRootKeys.Cause.PEER);
+            deleted.mark(known.key, cause);
             propose(id, new RemoveAccessKey(id));
             keys.entries().remove(id);
         }
@@ -360,7 +363,7 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
             KeyEntry entry = key.entry();
             if (!keys.entries().containsKey(id)) {
                 var added = new AccessKey(id, new Secret(key.secret()), account, entry.rights());
-                if (deleted.find(added).equals(Optional.of(DeletedRootKeys.Cause.OPERATOR))) {
+                if (deleted.find(added).filter(cause -> cause != DeletedRootKeys.Cause.PEER).isPresent()) {
                     // The peer missed the deletion, or has the key as its own root key.
                     return;
                 }
