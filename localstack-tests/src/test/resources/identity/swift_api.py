@@ -114,6 +114,7 @@ def objects():
         for stale in {"If-Match": "older"}, past:
             expect(412, root, method, "photos/c" + query, stale)
     expect(412, root, "PUT", "photos/d", {"If-Match": "*"})
+    expect(412, root, "PUT", "photos/c?version-id=null", {"If-Match": "older"})
     expect(201, root, "PUT", "photos/d", {"X-Copy-From": "photos/c", "If-Match": etag})
     replaced = expect(201, root, "PUT", "photos/d", {"If-Match": etag}, b"new").headers["ETag"]
     expect(204, root, "DELETE", "photos/d", {"If-Match": replaced})

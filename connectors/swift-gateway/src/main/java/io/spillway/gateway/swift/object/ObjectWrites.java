@@ -62,7 +62,7 @@ public final class ObjectWrites {
             ObjectRef current = names.object(call.path());
             return S3Response.of(201,
                     ObjectMetadata.headersForWriteResponse(archive.copy(call,
-                            current.atVersion(call.version("version-id")), current)));
+                            current.atVersion(call.version("version-id")), current, condition(call, current))));
         }
         ObjectAttributes attributes = ObjectMetadata.of(call, ObjectAttributes.NONE);
         if (call.parameter("multipart-manifest").equals("put")) {

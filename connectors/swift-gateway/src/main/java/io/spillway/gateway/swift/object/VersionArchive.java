@@ -79,7 +79,7 @@ record VersionArchive(ObjectStore store, ContainerNames names, SwiftDirectory di
                 : List.of(newest.getLast())) {
             ObjectRef archived = ObjectRef.current(archive, version.ref().key());
             if (!isMarker(version)) {
-                copy(call, archived, ref);
+                copy(call, archived, ref, WriteCondition.ALWAYS);
             }
             store.delete(call.needing("s3:DeleteObject"), archived, WriteCondition.ALWAYS);
         }
@@ -107,15 +107,16 @@ record VersionArchive(ObjectStore store, ContainerNames names, SwiftDirectory di
             throws SwiftException, ObjectStoreException {
         Optional<ObjectStat> current = find(call, ref).filter(old -> !Expirer.isExpired(old, call::time));
         if (current.isPresent()) {
-            copy(call, ref, ObjectRef.current(archive, key(ref, current.get().modified())));
+            copy(call, ref, ObjectRef.current(archive, key(ref, current.get().modified())), WriteCondition.ALWAYS);
         }
     }
 
     /** Copies an object as it is stored, with its manifest and expiry. */
-    ObjectStat copy(SwiftCall call, ObjectRef from, ObjectRef to) throws ObjectStoreException {
+    ObjectStat copy(SwiftCall call, ObjectRef from, ObjectRef to, WriteCondition condition)
+            throws ObjectStoreException {
         ObjectStat copy = SwiftFilters.unjoined(() -> store.copy(call.copying(from),
                 new CopyRequest(from, to.container(), to.key(), Optional.empty(), Set.of(), Optional.empty(),
-                        WriteCondition.ALWAYS)));
+                        condition)));
         if (copy.attributes().headers().containsKey(Expirer.DELETE_AT)) {
             expirer.watch(to.container());
         }
