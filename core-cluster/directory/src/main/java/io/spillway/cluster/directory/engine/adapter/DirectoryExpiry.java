@@ -89,7 +89,7 @@ public final class DirectoryExpiry implements Expiry {
     public List<TierTotals.Moves> setAsideMoves(ContainerRef container) throws ObjectStoreException {
         // A node of an earlier release does not know the query.
         return router.level().isAtLeast(FormatLevel.V27)
-                ? router.read(container, ContainerReads::setAsideMoves)
+                ? router.scan(container, ContainerReads::setAsideMoves)
                 : List.of();
     }
 
