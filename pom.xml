@@ -427,7 +427,14 @@
                 <goals><goal>clean</goal></goals>
                 <configuration>
                   <excludeDefaultDirectories>true</excludeDefaultDirectories>
-                  <filesets><fileset><directory>${project.build.directory}/maven-status</directory></fileset></filesets>
+                  <filesets>
+                    <fileset><directory>${project.build.directory}/maven-status</directory></fileset>
+                    <!-- Only those records would remove the definition of a bean that is gone or renumbered. -->
+                    <fileset>
+                      <directory>${project.build.outputDirectory}</directory>
+                      <includes><include>**/*$Definition*</include></includes>
+                    </fileset>
+                  </filesets>
                 </configuration>
               </execution>
             </executions>
