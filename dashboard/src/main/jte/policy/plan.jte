@@ -43,7 +43,7 @@
 <li>It gains ${Words.count(plan.gained().size(), "bucket")}: ${Words.list(plan.gained().subList(0, Math.min(5, plan.gained().size())))}</li>
 @endif
 @if(!plan.lost().isEmpty())
-<li><strong>It loses</strong> ${Words.count(plan.lost().size(), "bucket")}: ${Words.list(plan.lost().subList(0, Math.min(5, plan.lost().size())))}</li>
+<li><strong>It no longer applies to</strong> ${Words.count(plan.lost().size(), "bucket")}: ${Words.list(plan.lost().subList(0, Math.min(5, plan.lost().size())))}</li>
 @endif
 @if(plan.holdsEnding().objects() > 0)
 <li><strong>Holds end</strong> of ${Words.count(plan.holdsEnding().objects(), "object")}, ${Words.size(plan.holdsEnding().bytes())}</li>

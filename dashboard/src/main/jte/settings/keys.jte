@@ -5,11 +5,11 @@
 @param Keys keys
 @template.layout(visit = visit, title = "S3 keys", command = "spillway key list", content = @`
 @template.settings.menu(visit = visit, here = "keys")
+<div class="answer" id="answer" aria-live="polite"></div>
+<div id="key-list" class="card" hx-get="/settings" hx-trigger="keys-changed from:body" hx-select="#key-list" hx-swap="outerHTML">
 @if(keys.keys().size() == 1)
 <p>Only the root key exists. Create one for each client, so that you can revoke them separately.</p>
 @endif
-<div class="answer" id="answer" aria-live="polite"></div>
-<div id="key-list" class="card" hx-get="/settings" hx-trigger="keys-changed from:body" hx-select="#key-list" hx-swap="outerHTML">
   <table>
 <thead><tr><th scope="col">Key</th><th scope="col" class="wide">Account</th><th scope="col">Permissions</th><th scope="col" class="wide">Expires</th><th scope="col">State</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
 <tbody>

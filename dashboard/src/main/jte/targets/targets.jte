@@ -31,7 +31,7 @@
 <div class="answer" aria-live="polite"></div>
 @endif
         @if(!row.isInService() && holds.state() != TargetState.ALARM)
-<p class="notice bad">Target ${name} ${Words.formatEmbeddedTimes(row.target().describeState())}. @if(targets.counted())It has the only copy of ${Words.size(StatusAnswer.orZero(holds.bytesOnlyThere()))}.@endif</p>
+<p class="notice bad">Target ${name} ${Words.formatEmbeddedTimes(row.target().describeState())}. @if(targets.counted())It has the only copy of ${Words.size(StatusAnswer.orZero(holds.bytesOnlyThere()))}, and of the histories and expired versions that were moved to it.@endif</p>
 @endif
 <dl class="stats">
 <div><dt>Stored</dt><dd>${targets.counted() ? Words.size(StatusAnswer.orZero(holds.bytes())) : "Unknown"}</dd><dd class="muted">${targets.counted() ? Words.count(StatusAnswer.orZero(holds.objects()), "object version") : "still being counted"}</dd></div>

@@ -14,6 +14,7 @@ public final class Remedies {
                     "under \"Enter prices\""),
             new Wording("add --ca FILE to target add", "enter its certificate under \"Proxy and private CA\""),
             new Wording("pass its receipt with --rehearsal", "enter its receipt"),
+            new Wording("change it with PutPublicAccessBlock", "change it under \"Public access block\""),
             new Wording("--idle 0s", "an idle time of 0s"),
             new Wording("with --source-ca", "under \"Private CA\""),
             new Wording("--retain-from-mtime", "the option \"Count default retention from the modification time\""),

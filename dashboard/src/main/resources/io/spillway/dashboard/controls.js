@@ -96,7 +96,7 @@ on('beforeOnLoad', event => {
     setTimeout(repeats.get(elt));
   } else if (!requestConfig.path.includes('?refresh')) {
     showFailure(elt, heading, message, isPressed(requestConfig.triggeringEvent));
-    htmx.trigger(elt, 'refused', { status: xhr.status, declined: Boolean(version) });
+    htmx.trigger(elt, 'refused', { status: xhr.status, message, declined: Boolean(version) });
   }
 });
 

@@ -71,7 +71,8 @@ document.addEventListener('click', event => {
 
 // A plan that has expired, or that another change has outdated, is made again.
 document.body.addEventListener('refused', ({ target, detail }) => {
-  if (editor() && target.matches('#plan button') && [404, 409].includes(detail.status) && !detail.declined) {
+  if (editor() && target.matches('#plan button') && !detail.declined
+    && ([404, 409].includes(detail.status) || detail.message.includes('plan it again'))) {
     htmx.trigger(editor(), 'outdated');
   }
 });

@@ -27,6 +27,9 @@ document.body.addEventListener('htmx:beforeSwap', event => {
     if (current === served || edited || !getSelection().isCollapsed
       || main.querySelector('details[open], :is(.answer, #content):not(:empty), :is(input, select, textarea):focus')) {
       event.preventDefault();
+      if (current !== served && (edited || main.querySelector('.answer:not(:empty)'))) {
+        Object.assign(silent, { textContent: 'This page has changed. Reload it to see the current figures.', hidden: false });
+      }
     } else {
       served = current;
     }
@@ -69,7 +72,7 @@ listen();
 // When the appliance is silent, its last figures stay, pale, and say since when.
 const silent = document.getElementById('silent');
 const showSilence = isSilent => {
-  if (isSilent && silent.hidden) {
+  if (isSilent && !document.body.matches('.silent')) {
     const since = new Date().toLocaleTimeString('en-GB', { hour: '2-digit', minute: '2-digit', timeZoneName: 'short' });
     silent.textContent = `No answer since ${since}. The figures below are out of date.`;
   }

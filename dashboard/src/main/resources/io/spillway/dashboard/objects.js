@@ -38,7 +38,7 @@ const beginning = async (reader, count) => {
 // A failed download or media element gives no reason, so the first bytes are always fetched first.
 const firstBytes = async (url, count) => {
   const response = await fetch(url, { headers: { Range: `bytes=0-${count - 1}` }, cache: 'no-store' }).catch(() => {
-    throw new Error(`This browser cannot reach the S3 endpoint ${new URL(url, location).origin}. Check s3.address, the firewall and the endpoint's certificate.`);
+    throw new Error(`This browser cannot reach the S3 endpoint ${new URL(url, location).origin}. Check s3.url or s3.address, the firewall and the endpoint's certificate.`);
   });
   // An empty object has no range to satisfy.
   if (response.status === 416) {

@@ -71,7 +71,7 @@ const put = (url, blob, progress) => md5(blob).then(checksum => new Promise((res
     }
     const message = request.status
       ? request.responseXML?.querySelector('Message')?.textContent ?? `The S3 endpoint answered ${request.status}.`
-      : `This browser cannot reach the S3 endpoint ${new URL(url).origin}. Check s3.address, the firewall and the endpoint's certificate.`;
+      : `This browser cannot reach the S3 endpoint ${new URL(url).origin}. Check s3.url or s3.address, the firewall and the endpoint's certificate.`;
     reject(Object.assign(new Error(message), { transient: !signal.aborted && (!request.status || request.status >= 500) }));
   };
   request.open('PUT', url);

@@ -118,6 +118,15 @@ class ControlsIT {
         ui.submit(page.locator("#plan button"));
         assertThat(cli.done("policy show films")).contains("days(20)");
 
+        console.go("/editor?policy=films");
+        page.fill("textarea", policy("films", 40));
+        page.locator("#plan button:enabled").waitFor();
+        cli.done("policy apply --yes", file(policy("films", 50)));
+        page.evaluate("document.querySelector('#plan button').dataset.outdated = 'yes'");
+        page.click("#plan button");
+        ui.submit(page.locator("#plan button:not([data-outdated])"));
+        assertThat(cli.done("policy show films")).contains("days(40)");
+
         cli.done("policy pause films");
         assertThat(ui.button("Resume")).isVisible();
         ui.button("Remove…").click();

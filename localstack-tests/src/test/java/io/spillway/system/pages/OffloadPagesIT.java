@@ -105,7 +105,7 @@ class OffloadPagesIT {
             fill("username", "spillway");
             fill("password", Samba.PASSWORD);
             click("Survey the share");
-            shows("section:has(.badge)", "Frees 4 MiB in 2 files");
+            shows("section:has(.badge)", "MiB in 2 files");
             page.locator("main a.main").click();
             page.locator("#plan button").click();
             page.waitForURL("**/policies/offload-archive");

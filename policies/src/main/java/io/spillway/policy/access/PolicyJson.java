@@ -36,7 +36,8 @@ public final class PolicyJson {
             }
             throw new MalformedPolicyException("A policy must be one JSON object");
         } catch (JsonProcessingException e) {
-            throw new MalformedPolicyException("Policies must be valid JSON in UTF-8: " + e.getOriginalMessage()
+            throw new MalformedPolicyException("Policies must be valid JSON in UTF-8: "
+                    + e.getOriginalMessage().replaceFirst("(?s) \\([^(]*\\[Source: .*", "")
                     + (e.getLocation() == null ? "" : ", in line " + e.getLocation().getLineNr()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
