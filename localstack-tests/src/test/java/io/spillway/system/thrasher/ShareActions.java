@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spillway.system.appliance.PackagedAppliance;
+import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.function.CommandLine;
 
@@ -47,7 +48,12 @@ final class ShareActions {
         disturbances.add(new Disturbance("open a file", Stage.QUARANTINE, _ -> share.openWriter()));
         disturbances.add(new Disturbance("save a file", on.any(stages), _ -> share.saveByRename()));
         disturbances.add(new Disturbance("rename a folder", on.any(stages), _ -> share.renameFolder()));
-        disturbances.add(new Disturbance("swap in a link", on.any(stages), _ -> share.swapInLink()));
+        disturbances.add(new Disturbance("swap in a link", on.any(stages), _ -> {
+            // The put-back is to meet the link, so the folder must have lost a file.
+            Poll.awaitThat("the first move of the folder", TIMEOUT,
+                    () -> !Files.exists(share.root.resolve("swapped/0")));
+            share.swapInLink();
+        }));
         for (Stage stage : Stage.values()) {
             if (on.random.nextBoolean()) {
                 disturbances.add(new Disturbance("kill all nodes", stage, NodeFaults::killAll));
@@ -94,7 +100,9 @@ final class ShareActions {
         awaitFiles(id, () -> share.countIn(share.root) <= FILES - moved);
         disturb(Stage.QUARANTINE);
 
-        awaitFiles(id, () -> !Files.exists(share.root.resolve("wanted/9")));
+        // Folders leave concurrently, and the files of each in order.
+        awaitFiles(id, () -> !Files.exists(share.root.resolve("wanted/9"))
+                && !Files.exists(share.root.resolve("quiet/9")));
         Path quarantine = share.root.resolve(".spillway-quarantine", id);
         disturb(Stage.GRACE);
         String early = startPutBack("wanted");
