@@ -120,7 +120,7 @@ class SafeAccessTest {
     private static boolean works(Appliance appliance, String id, String secret) {
         try (S3Client s3 = S3Client.builder().endpointOverride(appliance.s3()).region(Region.US_EAST_1)
                 .credentialsProvider(() -> AwsBasicCredentials.create(id, secret)).build()) {
-            return s3.listBuckets().sdkHttpResponse().isSuccessful();
+            return s3.listBuckets().buckets().isEmpty();
         } catch (S3Exception _) {
             return false;
         }
