@@ -9,7 +9,7 @@ import io.spillway.share.smb.SmbConnection.Answer;
 
 /** Reads the blocks of an open file in order. The next ones travel while the caller handles one. Not thread-safe. */
 final class SmbBlocks {
-    private static final int MAX_BLOCKS_AHEAD = 4;
+    private static final int MAX_BLOCKS_AHEAD = 8;
 
     private final SmbConnection connection;
     private final SmbHandle file;
@@ -51,7 +51,7 @@ final class SmbBlocks {
             throw e;
         }
         offset += block.length;
-        if (block.length != connection.blockBytes()) {
+        if (block.length != connection.readBytes()) {
             // After a short read, the blocks ahead would leave a gap.
             discardReadAhead();
         } else if (readsAhead) {
@@ -62,7 +62,7 @@ final class SmbBlocks {
 
     private void requestAhead() throws IOException {
         while (ahead.size() < MAX_BLOCKS_AHEAD) {
-            long from = offset + (long) ahead.size() * connection.blockBytes();
+            long from = offset + (long) ahead.size() * connection.readBytes();
             Optional<Answer<byte[]>> answer = from < size ? file.readAhead(from, size - from) : Optional.empty();
             if (answer.isEmpty()) {
                 return;

@@ -51,11 +51,16 @@ import org.jspecify.annotations.Nullable;
 final class SmbConnection implements AutoCloseable {
     /** A server waits up to 35 seconds for another client to give up its lease on a file. */
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final int MAX_BLOCK_BYTES = 512 << 10;
+    private static final int MAX_WRITE_BYTES = 512 << 10;
+    /**
+     * smbj allocates new arrays for each answer. The blocks under way must fit the collector's survivor space, or each
+     * young collection promotes them, and full collections take a third of a job's time.
+     */
+    private static final int MAX_READ_BYTES = 64 << 10;
     /** This bounds the buffers, and needs half of the 512 credits for which smbj asks the server. */
     private static final int MAX_REQUESTS = 32;
-    /** These take another quarter of the credits. */
-    private static final int MAX_REQUESTS_AHEAD = 16;
+    /** These are reads, which take one credit each. */
+    private static final int MAX_REQUESTS_AHEAD = 32;
     private static final long STATUS_INVALID_INFO_CLASS = 0xC0000003L;
     private static final long STATUS_INVALID_DEVICE_REQUEST = 0xC0000010L;
     private static final long STATUS_INVALID_OWNER = 0xC000005AL;
@@ -172,9 +177,12 @@ final class SmbConnection implements AutoCloseable {
         return hides;
     }
 
-    int blockBytes() {
-        var protocol = connection.getNegotiatedProtocol();
-        return Math.min(MAX_BLOCK_BYTES, Math.min(protocol.getMaxReadSize(), protocol.getMaxWriteSize()));
+    int readBytes() {
+        return Math.min(MAX_READ_BYTES, connection.getNegotiatedProtocol().getMaxReadSize());
+    }
+
+    int writeBytes() {
+        return Math.min(MAX_WRITE_BYTES, connection.getNegotiatedProtocol().getMaxWriteSize());
     }
 
     /** Returns why the session has ended. */

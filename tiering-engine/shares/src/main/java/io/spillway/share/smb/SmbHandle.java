@@ -210,7 +210,7 @@ final class SmbHandle implements Closeable {
 
     private SmbConnection.Request newRead(long offset, long length) {
         return (dialect, session, tree) -> new SMB2ReadRequest(dialect, id, session, tree, offset,
-                (int) Math.min(length, connection.blockBytes()));
+                (int) Math.min(length, connection.readBytes()));
     }
 
     private static byte[] dataOf(Optional<SMB2Packet> response) {
@@ -258,11 +258,11 @@ final class SmbHandle implements Closeable {
 
     void write(long offset, byte[] bytes, int length) throws IOException {
         for (int done = 0; done < length;) {
-            var rest = new ArrayByteChunkProvider(bytes, done, Math.min(length - done, connection.blockBytes()),
+            var rest = new ArrayByteChunkProvider(bytes, done, Math.min(length - done, connection.writeBytes()),
                     offset + done);
             long written = ((SMB2WriteResponse) connection.call(path,
                     (dialect, session, tree) -> new SMB2WriteRequest(dialect, id, session, tree, rest,
-                            connection.blockBytes())))
+                            connection.writeBytes())))
                     .getBytesWritten();
             if (written <= 0) {
                 throw new FileSystemException(path, null, "the server has written nothing");
