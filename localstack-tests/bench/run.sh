@@ -47,10 +47,10 @@ provide() {
 }
 
 if [[ " $* " =~ [\ ,=](line|LINE|protect|PROTECT|shares|SHARES)[\ ,] && ! ($* == *--minio* && $* == *--rclone*) ]] \
-  || [[ " $* " =~ [\ ,=](tree|TREE|recovery|RECOVERY)[\ ,] && $* != *--minio* ]]; then
+  || [[ " $* " =~ [\ ,=](tree|TREE|nightly|NIGHTLY|recovery|RECOVERY)[\ ,] && $* != *--minio* ]]; then
   provide minio-server=2025.01.20.14.49.07 rclone=1.73.3
 fi
-if [[ " $* " =~ [\ ,=](tree|TREE|recovery|RECOVERY)[\ ,] && $* != *--restic* ]]; then provide restic=0.18.1; fi
+if [[ " $* " =~ [\ ,=](tree|TREE|nightly|NIGHTLY|recovery|RECOVERY)[\ ,] && $* != *--restic* ]]; then provide restic=0.18.1; fi
 
 exec "${isolated[@]}" "$java" -XX:+UseSerialGC -Xmx128m -XX:MaxDirectMemorySize=512m --enable-native-access=ALL-UNNAMED -cp "bench/target/*:bench/target/lib/*" \
   io.spillway.bench.Bench measure --launcher ./spillway --work "${BENCH_WORK:-bench/target/work}" \

@@ -43,6 +43,8 @@ final class MeasureCommand implements Callable<Integer> {
         LINE,
         /** A real tree to the cloud and back, beside restic; only if asked for. */
         TREE,
+        /** An offload of many small files, and two more with few changes, beside restic; only if asked for. */
+        NIGHTLY,
         /** Offload, free-source and put-back on a local disk and over SMB, beside rclone; only if asked for. */
         SHARES,
         /** History, continuous protection, rollback and restore; only if asked for. */
@@ -139,7 +141,7 @@ final class MeasureCommand implements Callable<Integer> {
     private int seconds;
     @Option(names = "--objects",
             description = "number of objects; default: 100000 for MANY and SITES, 20000 for REPAIR, 1000000 for SOAK"
-                    + " and SURVEY, 10000 for SHARES, 10000000 for POLICY, HUGE and ARCHIVE")
+                    + " and SURVEY, 10000 for SHARES, 500000 for NIGHTLY, 10000000 for POLICY, HUGE and ARCHIVE")
     private Optional<Long> objects = Optional.empty();
     @Option(names = "--large", defaultValue = "5GiB", description = "the large object; default: ${DEFAULT-VALUE}")
     private Size large = new Size(0);
@@ -192,7 +194,7 @@ final class MeasureCommand implements Callable<Integer> {
             for (Part part : parts) {
                 for (int round = 1; round <= rounds; round++) {
                     System.out.println("round " + round + " of " + rounds + ": " + part);
-                    scenario(part, bed).runRound(table);
+                    scenario(part, bed, round).runRound(table);
                     // Write after each round, so that results survive a later failure.
                     write(table, notes);
                 }
@@ -204,7 +206,7 @@ final class MeasureCommand implements Callable<Integer> {
         return table.errors() == 0 ? 0 : 1;
     }
 
-    private Scenario scenario(Part part, Testbed bed) {
+    private Scenario scenario(Part part, Testbed bed, int round) {
         return switch (part) {
             case SIZES -> new Sizes(bed, Duration.ofSeconds(seconds));
             case EARLIER -> new EarlierBuild(bed, Launcher.normal(earlier.orElseThrow(), javaOptions));
@@ -217,6 +219,8 @@ final class MeasureCommand implements Callable<Integer> {
             case USERS -> new TieringUnderLoad(bed, moved.orElse(50_000L), Duration.ofSeconds(seconds));
             case LINE -> new LineTransfers(line.smallProfile ? bed.small() : bed, line, minio, rclone, tree.profiler);
             case TREE -> new TreeTransfers(line.smallProfile ? bed.small() : bed, tree, line, minio);
+            case NIGHTLY -> new NightlyRuns(line.smallProfile ? bed.small() : bed, round,
+                    Math.toIntExact(objects.orElse(500_000L)), line, tree, minio);
             case SHARES -> new ShareTransfers(line.smallProfile ? bed.small() : bed, shares,
                     Math.toIntExact(objects.orElse(10_000L)), line, tree, minio, rclone);
             case PROTECT -> new Protection(bed, line.shape(), minio, protectRows, protectObjects,

@@ -156,8 +156,7 @@ record ShareTransfers(Testbed bed, Options options, int files, LineOptions lineO
             cloud.createBucket("spillway");
             try (Appliance node = Appliance.start(bed.launcher(), folder.resolve("data"), lineOptions.settings)) {
                 TieringDriver.of(bed.launcher(), node.data(), folder,
-                        List.of("--type", "s3", "--bucket", "spillway", "--endpoint", endpoint, "--ca",
-                                cloud.certificate().toString(), "--credentials", cloud.server().keyFile(folder)))
+                        cloud.targetOptions("spillway", endpoint, folder))
                         .allowMoves(BUCKET);
                 String address = samba.map(server -> server.address("share")).orElse(share.root().toString());
                 List<String> offload = new ArrayList<>(List.of("offload", address, BUCKET));

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
+import java.util.List;
 import java.util.Map;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
@@ -69,6 +70,12 @@ record TlsMinio(Minio server, Path certificate, HttpClient http, S3Client s3) im
     double requests() throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(endpoint().resolve("/minio/metrics/v3/api/requests")).build();
         return Appliance.sum(http.send(request, BodyHandlers.ofString()).body(), "minio_api_requests_total");
+    }
+
+    /** Returns the words that tell {@code target add} about a bucket, and writes its key into the folder. */
+    List<String> targetOptions(String bucket, String endpoint, Path folder) throws IOException {
+        return List.of("--type", "s3", "--bucket", bucket, "--endpoint", endpoint, "--ca", certificate().toString(),
+                "--credentials", server().keyFile(folder));
     }
 
     @Override

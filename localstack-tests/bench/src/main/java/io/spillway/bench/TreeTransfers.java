@@ -64,43 +64,28 @@ record TreeTransfers(Testbed bed, TreeOptions options, LineOptions lineOptions, 
         }
 
         void runRestic() throws IOException, InterruptedException {
-            cloud.createBucket("restic");
-            if (Programs.start(restic("init")).waitFor() != 0) {
-                throw new IOException("restic could not create its repository; its messages are above");
-            }
+            Restic restic = Restic.init(options.restic, cloud, endpoint, folder);
             tree.readIntoPageCache();
-            add(Side.RESTIC, "cloud", meter.program(restic("backup", tree.root().toString())));
-            addSize(Side.RESTIC, "in the cloud", cloud.storedBytes("restic"));
+            add(Side.RESTIC, "cloud", meter.program(restic.command("backup", tree.root().toString())));
+            addSize(Side.RESTIC, "in the cloud", cloud.storedBytes(Restic.BUCKET));
             if (options.rows.contains(Row.AGAIN)) {
-                add(Side.RESTIC, "again", meter.program(restic("backup", tree.root().toString())));
+                add(Side.RESTIC, "again", meter.program(restic.command("backup", tree.root().toString())));
             }
             if (options.rows.contains(Row.EXPORT) || options.rows.contains(Row.RECALL)) {
                 Path copy = folder.resolve("restored");
-                Cost restore = meter.program(restic("restore", "latest:" + tree.root(), "--target", copy.toString()));
+                Cost restore = meter
+                        .program(restic.command("restore", "latest:" + tree.root(), "--target", copy.toString()));
                 tree.verify(copy);
                 add(Side.RESTIC, "export", restore);
                 resticCosts.put("recall", restore);
             }
         }
 
-        private ProcessBuilder restic(String... words) {
-            ProcessBuilder command = Programs.command(options.restic, "--quiet", "--repo", "s3:" + endpoint + "/restic",
-                    "--cacert", cloud.certificate(), "--cache-dir", folder.resolve("restic-cache"), "--option",
-                    "s3.connections=12");
-            command.command().addAll(List.of(words));
-            Credentials key = cloud.server().servers().credentials();
-            command.environment().keySet().removeIf(name -> name.startsWith("AWS_") || name.startsWith("RESTIC_"));
-            command.environment().putAll(Map.of("AWS_ACCESS_KEY_ID", key.accessKey(), "AWS_SECRET_ACCESS_KEY",
-                    key.secretKey(), "RESTIC_PASSWORD", key.secretKey()));
-            return command.inheritIO().redirectOutput(ProcessBuilder.Redirect.DISCARD);
-        }
-
         void runSpillway() throws IOException, InterruptedException {
             cloud.createBucket("spillway");
             try (Appliance node = Appliance.start(bed.launcher(), folder.resolve("data"), lineOptions.settings)) {
                 TieringDriver tier = TieringDriver.of(bed.launcher(), node.data(), folder,
-                        List.of("--type", "s3", "--bucket", "spillway", "--endpoint", endpoint, "--ca",
-                                cloud.certificate().toString(), "--credentials", cloud.server().keyFile(folder)));
+                        cloud.targetOptions("spillway", endpoint, folder));
                 runRows(Side.FRESH, node, tier);
                 if (options.sides.contains(Side.WARM)) {
                     runRows(Side.WARM, node, tier);
