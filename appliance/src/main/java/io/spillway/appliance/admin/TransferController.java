@@ -182,11 +182,19 @@ public class TransferController {
                 : requests.jobs().findings(known).stream().map(TransferAnswers::of).toList();
     }
 
+    /** @param atOnce the caller has not paused since the plan, so the copy need not list the folder again */
+    @Serdeable
+    record WantedStart(@Nullable Boolean atOnce) {}
+
     /** Starts a planned transfer, or continues a paused one. */
     @Post("/transfers/{id}/resume")
     @Needs(Role.OPERATOR)
-    TransferAnswer resume(@PathVariable String id) throws JobRefusedException, ObjectStoreException {
-        return TransferAnswers.of(requests.jobs().control(find(id).transfer(), JobAction.RESUME));
+    TransferAnswer resume(@PathVariable String id, @Nullable @Body WantedStart wanted)
+            throws JobRefusedException, ObjectStoreException {
+        String job = find(id).transfer();
+        return TransferAnswers.of(wanted != null && Boolean.TRUE.equals(wanted.atOnce())
+                ? requests.jobs().startAtOnce(job)
+                : requests.jobs().control(job, JobAction.RESUME));
     }
 
     /** Pauses a transfer. Files that are half copied start again later. */

@@ -199,8 +199,9 @@ sealed class TransferOptions {
                 job = watch.call(TransferCalls.accept(job.transfer(), losses));
             }
             if (!running) {
-                confirm(watch, job);
-                job = watch.call(TransferCalls.resume(job.transfer()));
+                job = watch.call(confirm(watch, job)
+                        ? TransferCalls.resume(job.transfer())
+                        : TransferCalls.startAtOnce(job.transfer()));
             }
             answer.printNotice("Transfer " + job.transfer() + (running ? " is running already." : " has started."));
             if (waits) {
@@ -212,14 +213,17 @@ sealed class TransferOptions {
         }
     }
 
-    private void confirm(TransferWatch watch, TransferAnswer job) throws Exception {
+    /** Returns whether it has waited for the operator. */
+    private boolean confirm(TransferWatch watch, TransferAnswer job) throws Exception {
         try {
             // Locks that can be lifted are no warning, and are asked about only on a terminal.
             if (!job.plan().warnings().isEmpty() || (job.plan().locks() != null && Confirmation.hasTerminal())) {
                 confirmation.requireAfterShowing(
                         Stream.concat(job.plan().warnings().stream(), Stream.ofNullable(job.plan().locks()))
                                 .distinct().collect(Collectors.joining("\n")));
+                return !confirmation.isGiven();
             }
+            return false;
         } catch (RefusedException e) {
             watch.call(TransferCalls.cancel(job.transfer()));
             throw e;

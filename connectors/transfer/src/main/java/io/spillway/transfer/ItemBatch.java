@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.line.pace.Throttle;
@@ -30,13 +31,24 @@ public abstract class ItemBatch implements Item {
 
     /** Cuts a listing into batches of at most {@code maxItems}. */
     public static Items group(Items items, int maxItems, Throttle throttle, Function<List<Item>, ItemBatch> batch) {
+        return group(items, maxItems, () -> (long) Math.min(MAX_BYTES, throttle.bytesPerSecond() / CONCURRENT_BATCHES),
+                batch);
+    }
+
+    /** Cuts a listing for a phase that reads no contents, so that the sizes do not matter. */
+    public static Items group(Items items, int maxItems, Function<List<Item>, ItemBatch> batch) {
+        return group(items, maxItems, () -> Long.MAX_VALUE, batch);
+    }
+
+    private static Items group(Items items, int maxItems, LongSupplier maxBytes,
+            Function<List<Item>, ItemBatch> batch) {
         return new Items() {
             private Optional<Item> carried = Optional.empty();
 
             @Override
             public Optional<Item> next() throws TransferException, ObjectStoreException {
                 List<Item> members = new ArrayList<>();
-                long bytesLeft = (long) Math.min(MAX_BYTES, throttle.bytesPerSecond() / CONCURRENT_BATCHES);
+                long bytesLeft = maxBytes.getAsLong();
                 while (members.size() < maxItems && bytesLeft >= 0) {
                     carried = carried.isPresent() ? carried : items.next();
                     if (carried.isEmpty() || (carried.get().bytes() > bytesLeft && !members.isEmpty())) {
@@ -49,6 +61,10 @@ public abstract class ItemBatch implements Item {
                 return members.isEmpty() ? Optional.empty() : Optional.of(batch.apply(members));
             }
         };
+    }
+
+    protected final List<Item> members() {
+        return members;
     }
 
     protected final <T extends Item> List<T> members(Class<T> type) {

@@ -7,8 +7,8 @@ import java.util.OptionalLong;
 import io.spillway.cluster.api.object.ObjectStoreException;
 
 /**
- * One kind of copy between a bucket and something outside the appliance. A job lists the items three times: to plan, to
- * copy, and to compare. No method changes the source.
+ * One kind of copy between a bucket and something outside the appliance. A job lists the items to plan, to copy, and to
+ * compare. No method changes the source.
  *
  * <p>A problem with one item is a {@link Finding} in its tally. An exception means that the job cannot continue; it
  * retries from its last checkpoint, so every step must be idempotent.
@@ -35,8 +35,18 @@ public interface Transfer extends AutoCloseable {
      */
     Items items(String after, Excludes excludes) throws TransferException, ObjectStoreException;
 
+    default Items itemsToPlan(String after, Excludes excludes) throws TransferException, ObjectStoreException {
+        return items(after, excludes);
+    }
+
     /** Lists the source for the copy, which may use what the plan has found. */
     default Items itemsToCopy(String after, Excludes excludes, Tally plan)
+            throws TransferException, ObjectStoreException {
+        return items(after, excludes);
+    }
+
+    /** Lists the source for the comparison, which may use what the plan has found if all was unchanged. */
+    default Items itemsToCompare(String after, Excludes excludes, Tally copy)
             throws TransferException, ObjectStoreException {
         return items(after, excludes);
     }

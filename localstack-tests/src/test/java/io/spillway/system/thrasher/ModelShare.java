@@ -64,6 +64,14 @@ final class ModelShare implements AutoCloseable {
         Files.setAttribute(Files.setLastModifiedTime(Files.write(file, bytes), OLD), "lastAccessTime", OLD);
     }
 
+    /** Rewrites files that keep their old times, one of them with its size too. */
+    void rewriteOldFiles() throws IOException {
+        writeOld(root.resolve("quiet/1"), newBytes("quiet/1", latest.get("quiet/1").length));
+        writeOld(root.resolve("quiet/2"), newBytes("quiet/2", 25_000));
+        // Only the change time of this one moves.
+        Files.setLastModifiedTime(root.resolve("quiet/3"), OLD);
+    }
+
     /** Opens a file for writing, unless it has left its folder. */
     void openWriter() throws IOException {
         String name = "busy/" + (FILES_PER_FOLDER - 1 - writers.size());

@@ -86,6 +86,9 @@ final class ShareActions {
                 job -> job.at("/progress/done/bytes").asLong() > bytes);
         disturb(Stage.OFFLOAD);
         awaitTransfer(id, 0);
+        share.rewriteOldFiles();
+        awaitTransfer(ask("bucket offload --yes --account", tenant.account, share.root, location()).get("transfer")
+                .asText(), 0);
     }
 
     private void free() throws Exception {

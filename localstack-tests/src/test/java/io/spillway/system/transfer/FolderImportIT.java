@@ -166,8 +166,8 @@ class FolderImportIT {
 
         JsonNode job = operator.exits(4, "import", share, "again", "--exclude", "*.tmp", "--wait");
 
-        assertThat(objects(job, "/progress/copied")).isEqualTo(3);
-        assertThat(objects(job, "/progress/unchanged")).isEqualTo(2);
+        assertThat(objects(job, "/progress/copied")).isEqualTo(4);
+        assertThat(objects(job, "/progress/unchanged")).isOne();
         assertThat(objects(job, "/report/different")).isOne();
         assertThat(objects(job, "/report/extra")).isOne();
         assertThat(operator.findings(job)).containsExactly("newer client", "different client");
@@ -176,7 +176,7 @@ class FolderImportIT {
                 .isEqualTo("newer");
         assertThat(objects(
                 operator.ask("import", share, "again", "--exclude", "*.tmp", "--overwrite", "--checksum", "--wait"),
-                "/progress/copied")).as("client and rotten").isEqualTo(2);
+                "/progress/copied")).as("client").isOne();
     }
 
     @Test
@@ -712,50 +712,25 @@ class FolderImportIT {
         }
         sh(share, "find . -type f -exec touch -a -d 2020-01-01 {} +");
 
-        assertThat(objects(askWithin(files, 5, "import", share, "batches", "--wait"), "/progress/copied"))
+        assertThat(objects(operator.askWithin(appliance, files, 5, "import", share, "batches", "--wait"),
+                "/progress/copied"))
                 .isEqualTo(files);
-        assertThat(objects(askWithin(files, 5, "import", share, "batches", "--wait"), "/report/identical"))
+        assertThat(objects(operator.askWithin(appliance, files, 5, "import", share, "batches", "--wait"),
+                "/report/identical"))
                 .isEqualTo(files);
 
         operator.apply("batches", "{ name: old, when: object.age > days(730), then: { tier: cold } }");
-        askWithin(files, 5, "policy", "run", "batches", "--wait");
+        operator.askWithin(appliance, files, 5, "policy", "run", "batches", "--wait");
         assertThat(localObjects("batches")).isZero();
-        askWithin(files, 5, "export", "batches", out, "--wait");
+        operator.askWithin(appliance, files, 5, "export", "batches", out, "--wait");
         sh(share, "diff -r . '" + out + "'");
-        askWithin(files, 12, "recall", "batches", "--prefix=", "--wait", "--yes");
+        operator.askWithin(appliance, files, 12, "recall", "batches", "--prefix=", "--wait", "--yes");
         assertThat(localObjects("batches")).isEqualTo(files);
-    }
-
-    /** Runs a command, and limits its work for each object. The limits leave room for the node's periodic work. */
-    private static JsonNode askWithin(int objects, double statementsEach, Object... command) throws Exception {
-        Map<String, Double> limits = Map.of("spillway_directory_commands_total", 0.1,
-                "spillway_directory_statements_total", statementsEach, "spillway_target_calls_total", 0.2);
-        Map<String, Double> before = new HashMap<>();
-        for (String name : limits.keySet()) {
-            before.put(name, metric(name));
-        }
-        JsonNode answer = operator.ask(command);
-        for (String name : limits.keySet()) {
-            assertThat((metric(name) - before.get(name)) / objects).as("%s for each object of %s", name, command[0])
-                    .isLessThan(limits.get(name));
-        }
-        return answer;
     }
 
     private static long localObjects(String bucket) {
         return s3.listObjectsV2Paginator(request -> request.bucket(bucket)).contents().stream()
                 .filter(object -> object.storageClassAsString().equals("STANDARD")).count();
-    }
-
-    private static double metric(String name) throws Exception {
-        String token = Files.readString(launch.data().resolve("admin-token")).strip();
-        try (HttpClient http = HttpClient.newHttpClient()) {
-            return http.send(HttpRequest.newBuilder(appliance.admin().resolve("/metrics"))
-                    .header("Authorization", "Bearer " + token).build(), BodyHandlers.ofString()).body().lines()
-                    .filter(line -> line.startsWith(name))
-                    .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ')))).reduce(Double::sum)
-                    .orElseThrow();
-        }
     }
 
     @Test

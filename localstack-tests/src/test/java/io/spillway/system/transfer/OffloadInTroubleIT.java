@@ -161,6 +161,9 @@ class OffloadInTroubleIT {
             assertThat(primary.refusal("bucket", "offload", share, "archive")).contains("downloaded again");
 
             primary.ask("bucket", "offload", share, "archive", "--wait", "--yes");
+            // The second run replaces one object by a pack, and gives the other a new change time.
+            Operator.sh(share, "echo more >> small; touch -d 2016-01-01 small; touch -r deep/large deep/large");
+            primary.ask("bucket", "offload", share, "archive", "--wait", "--yes");
 
             Poll.awaitThat("equal sites", Operator.SOON, () -> primary.run("site", "verify").code() == 0);
             assertExportEquals(secondary, share);

@@ -3,6 +3,9 @@ package io.spillway.system.transfer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +13,9 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -18,6 +23,7 @@ import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spillway.system.appliance.Poll;
+import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.regions.Region;
@@ -47,6 +53,35 @@ public record Operator(Path data) {
 
     JsonNode ask(Object... words) {
         return exits(0, words);
+    }
+
+    /** Runs a command, and limits its work for each object. The limits leave room for the node's periodic work. */
+    JsonNode askWithin(RunningAppliance appliance, int objects, double statementsEach, Object... command)
+            throws Exception {
+        Map<String, Double> limits = Map.of("spillway_directory_commands_total", 0.1,
+                "spillway_directory_statements_total", statementsEach, "spillway_target_calls_total", 0.2);
+        Map<String, Double> before = new HashMap<>();
+        for (String name : limits.keySet()) {
+            before.put(name, metric(appliance, name));
+        }
+        JsonNode answer = ask(command);
+        for (String name : limits.keySet()) {
+            assertThat((metric(appliance, name) - before.get(name)) / objects)
+                    .as("%s for each object of %s", name, command[0])
+                    .isLessThan(limits.get(name));
+        }
+        return answer;
+    }
+
+    double metric(RunningAppliance appliance, String name) throws Exception {
+        String token = Files.readString(data.resolve("admin-token")).strip();
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            return http.send(HttpRequest.newBuilder(appliance.admin().resolve("/metrics"))
+                    .header("Authorization", "Bearer " + token).build(), BodyHandlers.ofString()).body().lines()
+                    .filter(line -> line.startsWith(name))
+                    .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ')))).reduce(Double::sum)
+                    .orElseThrow();
+        }
     }
 
     /** What a command that fails says, on one line. */

@@ -150,6 +150,7 @@ class SmbShareIT {
         JsonNode again = operator.ask(command("offload", "--wait", "--checksum"));
 
         assertThat(objects(again, "/progress/copied")).isZero();
+        assertThat(operator.ask(command("offload", "--wait")).toString()).contains("no reliable change times");
         assertThat(keys()).containsExactly(LARGE, "home/", "home/diary", "team/", "team/contract", "team/first",
                 "team/photo", "team/second");
         assertThat(listFilesOnServer()).isEqualTo(before);

@@ -20,6 +20,7 @@ import io.spillway.transfer.TransferRequest.Route;
 import io.spillway.transfer.bucket.OffloadTargets;
 import io.spillway.transfer.export.TreeWriter;
 import io.spillway.transfer.folder.FolderImport;
+import io.spillway.transfer.folder.KeptWalk;
 import io.spillway.transfer.job.ShareTransfers;
 import io.spillway.transfer.job.TransferJob;
 
@@ -37,7 +38,7 @@ public record ShareJobs(FreeJobs freeJobs, OffloadTargets targets, InstantSource
     }
 
     @Override
-    public Opener newOpener() {
+    public Opener newOpener(KeptWalk walk) {
         var selection = new Selection();
         return (job, bucket, writer, forecast, throttle) -> {
             TransferRequest request = job.request();
@@ -60,7 +61,7 @@ public record ShareJobs(FreeJobs freeJobs, OffloadTargets targets, InstantSource
             Share share = access.open(request.bucket().namespace(), ((Route.FromFolder) request.route()).folder(),
                     access.readable());
             return new FolderOffload(request, job.begun(), job.progress().of(TransferJob.Phase.PLAN), share,
-                    new FolderImport(request, share.tree(), bucket, writer, forecast, throttle, targets), bucket,
+                    new FolderImport(request, share.tree(), bucket, writer, forecast, throttle, targets, walk), bucket,
                     forecast.policies(), targets, selection, throttle);
         };
     }

@@ -58,6 +58,10 @@ public final class TransferCalls {
         return Call.post(TransferAnswer.class, "/v1/transfers/%s/resume", id);
     }
 
+    public static Call<TransferAnswer> startAtOnce(String id) {
+        return resume(id).with(Map.of("atOnce", true));
+    }
+
     public static Call<TransferAnswer> pause(String id) {
         return Call.post(TransferAnswer.class, "/v1/transfers/%s/pause", id);
     }

@@ -217,22 +217,22 @@ public final class Bucket {
         Deque<String> open = new ArrayDeque<>();
         long objects = -compared.get(Count.SHARED).objects();
         long bytes = -compared.get(Count.SHARED).bytes();
-        Optional<String> after = Optional.of("");
-        while (after.isPresent()) {
-            BucketAsOf.Page page = list(after.get());
-            for (ObjectStat object : page.objects()) {
-                String key = object.ref().key().value();
-                open.removeIf(earlier -> !key.startsWith(earlier));
+        List<BatchReads.KeyAndSize> page = reads.listSizes(name, request.prefix(), "");
+        for (; !page.isEmpty(); page = reads.listSizes(name, request.prefix(), page.getLast().key())) {
+            for (BatchReads.KeyAndSize object : page) {
+                String key = object.key();
+                while (!open.isEmpty() && !key.startsWith(open.element())) {
+                    open.pop();
+                }
                 if (!open.isEmpty() && key.charAt(open.element().length()) == '/') {
                     clashes.accept(open.pop().substring(request.prefix().length()));
                 }
                 if (object.size() > 0 && !key.endsWith("/")) {
                     open.push(key);
                 }
+                objects++;
+                bytes += object.size();
             }
-            objects += page.objects().size();
-            bytes += page.objects().stream().mapToLong(ObjectStat::size).sum();
-            after = page.next();
         }
         if (objects > 0) {
             compared.add(Count.EXTRA, new Tally.Amount(objects, Math.max(0, bytes)));

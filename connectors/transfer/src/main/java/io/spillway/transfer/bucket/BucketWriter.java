@@ -167,6 +167,10 @@ public final class BucketWriter {
         imports.importRead(context, object.ref(), at);
     }
 
+    public void noteChangeTime(ObjectStat object, String time) throws ObjectStoreException {
+        imports.importChangeTime(context, object.ref(), time);
+    }
+
     public void tag(ObjectRef ref, Tags tags) throws ObjectStoreException {
         store.setTags(context, ref, tags);
     }

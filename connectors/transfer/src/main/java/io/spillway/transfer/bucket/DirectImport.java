@@ -33,7 +33,7 @@ import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferRequest;
 
 /**
- * Writes new files that a rule would tier on arrival straight into packs. Files that a pack does not take, for whatever
+ * Writes files that a rule would tier on arrival straight into packs. Files that a pack does not take, for whatever
  * reason, are stored locally as usual, and the policy's next run moves them. An offload gives each of them a pack of
  * its own instead.
  */
@@ -41,7 +41,7 @@ public record DirectImport(TransferRequest request, Forecast forecast, BucketWri
     /** Fewer files do not justify partly filled packs and a metadata backup. */
     static final int MIN_OBJECTS = 1000;
 
-    /** A new file. */
+    /** A new or changed file. */
     public interface Source {
         ObjectKey key();
 

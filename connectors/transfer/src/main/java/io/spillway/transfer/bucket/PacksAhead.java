@@ -35,8 +35,8 @@ public final class PacksAhead implements Transfer.Items {
 
     /** A batch of files, some of which may travel in packs. */
     public interface Packable {
-        /** Returns the files whose keys the bucket lacks. */
-        List<? extends DirectImport.Source> findNewFiles() throws ObjectStoreException;
+        /** Returns the files whose keys the bucket lacks, or whose objects are probably outdated. */
+        List<? extends DirectImport.Source> findFilesToPack() throws ObjectStoreException;
     }
 
     public PacksAhead(Transfer.Items batches, String after, DirectImport direct, Tally plan) {
@@ -70,7 +70,7 @@ public final class PacksAhead implements Transfer.Items {
                 listed += batch.weight();
             }
             if (batch instanceof Packable packable) {
-                List<? extends DirectImport.Source> found = packable.findNewFiles();
+                List<? extends DirectImport.Source> found = packable.findFilesToPack();
                 files.addAll(found);
                 bytes += found.stream().mapToLong(DirectImport.Source::bytes).sum();
             }

@@ -74,6 +74,15 @@ public final class ReadBack {
         return intact;
     }
 
+    /** Returns whether an object is read back among so many unchanged ones. If it is not, it is not among more. */
+    public boolean isSampled(ObjectStat object, long among) {
+        return readsAll || newRandom(object).nextDouble() * among < SAMPLE_OBJECTS;
+    }
+
+    private SplittableRandom newRandom(ObjectStat object) {
+        return new SplittableRandom(31L * job.hashCode() + object.version().hashCode());
+    }
+
     /**
      * Reads an unchanged object back if it is its turn, and counts the result.
      *
@@ -87,15 +96,15 @@ public final class ReadBack {
             tally.add(Count.IN_ARCHIVE, size);
             return false;
         }
-        var random = new SplittableRandom(31L * job.hashCode() + object.version().hashCode());
         // The first object is always read, so that a sample is never empty.
-        if (!readsAll && sampled.get() > 0 && random.nextLong(Math.max(1, unchanged)) >= SAMPLE_OBJECTS) {
+        if (sampled.get() > 0 && !isSampled(object, unchanged)) {
             return false;
         }
         sampled.incrementAndGet();
         ByteRange range = readsAll || object.size() <= SAMPLE_BYTES
                 ? new ByteRange(0, object.size())
-                : new ByteRange(random.nextLong(object.size() / SAMPLE_BYTES) * SAMPLE_BYTES, SAMPLE_BYTES);
+                : new ByteRange(newRandom(object).split().nextLong(object.size() / SAMPLE_BYTES) * SAMPLE_BYTES,
+                        SAMPLE_BYTES);
         try {
             read(object, range);
             tally.add(Count.READ_BACK, size - (object.size() - range.length()));

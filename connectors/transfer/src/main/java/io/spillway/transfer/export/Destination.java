@@ -100,7 +100,7 @@ final class Destination {
     }
 
     boolean isSmbMount() {
-        return fileSystem.equals("cifs") || fileSystem.startsWith("smb");
+        return MountTable.isSmb(fileSystem);
     }
 
     boolean isNfsMount() {

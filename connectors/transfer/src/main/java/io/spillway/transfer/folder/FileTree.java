@@ -71,6 +71,9 @@ public interface FileTree extends AutoCloseable {
 
     boolean mayRead(String name);
 
+    /** Returns whether every write to a file moves its change time. Samba reports the modification time in its place. */
+    boolean hasChangeTimes();
+
     /** @param depth the number of folders in the prefix of the import */
     TopFolder readTopFolder(int depth) throws IOException;
 

@@ -6,12 +6,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.BatchReads;
+import io.spillway.cluster.api.object.ImportedAttributes;
+import io.spillway.cluster.api.object.ObjectFilters;
+import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.line.meter.Wait;
 import io.spillway.line.meter.Work;
@@ -52,12 +57,17 @@ public final class FolderImport implements Transfer {
     final FileTree tree;
     final DirectImport direct;
     final ReadEvidence reads;
+    private final KeptWalk kept;
     /** Each walk reads it again. */
     private volatile TopFolder topFolder = TopFolder.UNKNOWN;
+    /** The system attribute of a file that has nothing beyond its user metadata. */
+    private volatile Optional<String> plainAttribute = Optional.empty();
+    private volatile boolean hasChangeTimes;
 
     /** @param tree is closed with this import */
     public FolderImport(TransferRequest request, FileTree tree, Bucket bucket,
-            BucketWriter writer, Forecast forecast, Throttle throttle, DirectTargets targets) {
+            BucketWriter writer, Forecast forecast, Throttle throttle, DirectTargets targets, KeptWalk kept) {
+        this.kept = kept;
         this.direct = new DirectImport(request, forecast, writer, targets);
         this.request = request;
         this.tree = tree;
@@ -127,6 +137,15 @@ public final class FolderImport implements Transfer {
         return tree.readTopFolder(TopFolder.depthOf(request.prefix()));
     }
 
+    boolean isPlain(ObjectStat object) {
+        return object.attributes().system(ImportedAttributes.NAME).equals(plainAttribute)
+                && object.attributes().system(ObjectFilters.MANIFEST).isEmpty();
+    }
+
+    boolean hasChangeTimes() {
+        return hasChangeTimes;
+    }
+
     TopFolder topFolder() {
         return topFolder;
     }
@@ -143,8 +162,28 @@ public final class FolderImport implements Transfer {
 
     @Override
     public Items items(String after, Excludes excludes) throws TransferException {
+        return inBatches(entries(after, excludes));
+    }
+
+    @Override
+    public Items itemsToPlan(String after, Excludes excludes) throws TransferException {
+        return keepingWalk(entries(after, excludes), after);
+    }
+
+    @Override
+    public Items itemsToCopy(String after, Excludes excludes, Tally plan) throws TransferException {
+        return withPackUploadsAhead(mayReplayWalk(after) ? replayForCopy((_, _) -> {}) : items(after, excludes), after,
+                plan);
+    }
+
+    @Override
+    public Items itemsToCompare(String after, Excludes excludes, Tally copy) throws TransferException {
+        return mayCompareByWalk(after, copy) ? replayForComparison() : inBatchesToCompare(entries(after, excludes));
+    }
+
+    private Items entries(String after, Excludes excludes) throws TransferException {
         FolderWalk walk = walk(after, excludes);
-        Items entries = () -> {
+        return () -> {
             Optional<Entry> entry = walk.next();
             if (entry.isPresent()) {
                 throttle.throwIfStopped();
@@ -153,25 +192,74 @@ public final class FolderImport implements Transfer {
             requireMounted();
             return Optional.empty();
         };
-        return inBatches(entries);
     }
 
     public FolderWalk walk(String after, Excludes excludes) throws TransferException {
+        loadTopFolder();
         try {
-            topFolder = readTopFolder().withoutOversizedAcls();
             return new FolderWalk(tree, after, excludes, FolderWalk.NAME_BYTES);
         } catch (IOException e) {
             throw new TransferException.Unreachable(unreadable(e));
         }
     }
 
-    public Items inBatches(Items entries) {
-        return ItemBatch.group(entries, BATCH_FILES, throttle, Batch::new);
+    private void loadTopFolder() throws TransferException {
+        try {
+            topFolder = readTopFolder().withoutOversizedAcls();
+            plainAttribute = Optional.of(FileAttributes.PLAIN.encode(request.prefix(), topFolder, /* sparse= */ false));
+            hasChangeTimes = tree.hasChangeTimes();
+        } catch (IOException e) {
+            throw new TransferException.Unreachable(unreadable(e));
+        }
     }
 
-    @Override
-    public Items itemsToCopy(String after, Excludes excludes, Tally plan) throws TransferException {
-        return withPackUploadsAhead(items(after, excludes), after, plan);
+    public Items inBatches(Items entries) {
+        return ItemBatch.group(entries, BATCH_FILES, throttle,
+                members -> new FileBatch(this, members, Optional.empty()));
+    }
+
+    public Items inBatchesToCompare(Items entries) {
+        return request.has(Option.CHECKSUM)
+                ? inBatches(entries)
+                : ItemBatch.group(entries, BATCH_FILES, members -> new FileBatch(this, members, Optional.empty()));
+    }
+
+    /** Returns the batches of a plan, which leave their results in the job's {@link KeptWalk}. */
+    public Items keepingWalk(Items entries, String after) {
+        kept.begin(/* isWhole= */ after.isEmpty());
+        Items batches = ItemBatch.group(entries, BATCH_FILES,
+                members -> new FileBatch(this, members, Optional.of(kept.nextPart())));
+        return () -> batches.next().or(() -> {
+            kept.end();
+            return Optional.empty();
+        });
+    }
+
+    public boolean mayReplayWalk(String after) {
+        return after.isEmpty() && kept.isUsable();
+    }
+
+    /** A job that had something to copy walks again, and so also finds the files that have changed meanwhile. */
+    public boolean mayCompareByWalk(String after, Tally copy) {
+        return copy.get(Tally.Count.UNCHANGED).equals(copy.get(Tally.Count.TOTAL)) && mayReplayWalk(after);
+    }
+
+    /** @param listed gets the name and the status of each file that is examined again */
+    public Items replayForCopy(BiConsumer<String, FileStatus> listed) throws TransferException {
+        return replay(/* readsBack= */ true, listed);
+    }
+
+    public Items replayForComparison() throws TransferException {
+        return replay(/* readsBack= */ false, (_, _) -> {});
+    }
+
+    private Items replay(boolean readsBack, BiConsumer<String, FileStatus> listed) throws TransferException {
+        requireMounted();
+        loadTopFolder();
+        return kept.replay(readsBack, (found, move) -> {
+            listed.accept(found.name(), found.status());
+            return itemOf(found, move);
+        }, this::inBatches);
     }
 
     public Items withPackUploadsAhead(Items batches, String after, Tally plan) {
@@ -180,7 +268,16 @@ public final class FolderImport implements Transfer {
 
     @Override
     public List<Notice> describePlan(Tally plan) {
-        return direct.describePlan(plan);
+        return Stream.concat(direct.describePlan(plan).stream(), describeComparison(plan).stream()).toList();
+    }
+
+    /** Says what a job cannot find out about the files that seem unchanged. */
+    public List<Notice> describeComparison(Tally plan) {
+        return plan.get(Tally.Count.UNCHANGED).objects() > 0 && !request.has(Option.CHECKSUM)
+                && !hasChangeTimes
+                        ? List.of(new Notice("SMB gives no reliable change times, so a rewrite that keeps a file's size"
+                                + " and modification time goes unnoticed. Add --checksum to compare contents.", false))
+                        : List.of();
     }
 
     /** Fails the attempt if the share is unmounted, instead of reporting each file as a failure. */
@@ -250,107 +347,5 @@ public final class FolderImport implements Transfer {
                         + " cannot write both; rename or delete the older one in the bucket");
             }
         });
-    }
-
-    /** Files that share one page of the bucket, their syncs and one log command. */
-    private final class Batch extends ItemBatch implements PacksAhead.Packable {
-        private List<ImportedFile> files = members(ImportedFile.class);
-
-        Batch(List<Item> members) {
-            super(members, throttle);
-        }
-
-        @Override
-        public List<ImportedFile> findNewFiles() throws ObjectStoreException {
-            Set<ObjectKey> existing = bucket.findAll(files.stream().map(ImportedFile::key).toList()).keySet();
-            return files.stream().filter(file -> !existing.contains(file.key())).toList();
-        }
-
-        /** Files in packs count toward their upload's weight instead. */
-        @Override
-        public int weight() {
-            return Math.max(1, super.weight() - (int) files.stream().filter(ImportedFile::isInPack).count());
-        }
-
-        @Override
-        public void copy(Tally tally) throws TransferException, ObjectStoreException {
-            for (ImportedFile file : files) {
-                file.awaitPack(tally);
-            }
-            files = files.stream().filter(file -> !file.isStored()).toList();
-            super.copy(tally);
-            tree.requireReachable();
-            if (direct.targets() instanceof OffloadTargets targets) {
-                targets.moveLocal(request.bucket(), offloaded().stream()
-                        .collect(Collectors.toMap(ImportedFile::key, file -> file.offloadMove().orElseThrow())));
-            }
-        }
-
-        @Override
-        public void plan(Tally tally) throws TransferException, ObjectStoreException {
-            super.plan(tally);
-            // Attributes that a lost connection hid must not count as changes.
-            tree.requireReachable();
-            offloaded().forEach(file -> tally.add(Tally.Count.DUE, file.bytes()));
-        }
-
-        @Override
-        public void compare(Tally tally) throws TransferException, ObjectStoreException {
-            if (direct.targets() instanceof OffloadTargets targets) {
-                Set<ObjectKey> local = targets.findLocal(request.bucket(),
-                        offloaded().stream().map(ImportedFile::key).toList());
-                for (ImportedFile file : offloaded()) {
-                    tally.add(Tally.Count.DUE, file.bytes());
-                    if (local.contains(file.key())) {
-                        tally.report(Kind.NOT_IN_TARGET, file.name(),
-                                "spillway object explain shows what keeps it local");
-                    }
-                }
-            }
-            super.compare(tally);
-            tree.requireReachable();
-        }
-
-        private List<ImportedFile> offloaded() {
-            return files.stream().filter(file -> file.offloadMove().isPresent()).toList();
-        }
-
-        @Override
-        protected void lookUp() throws ObjectStoreException {
-            List<ImportedFile> all = new ArrayList<>(files);
-            members(OptionalFolder.class).forEach(optional -> all.add(optional.folder()));
-            Map<ObjectKey, BatchReads.Listed> found = bucket.findAll(all.stream().map(ImportedFile::key).toList());
-            Set<VersionId> lost = bucket.findLost(found.values().stream().map(BatchReads.Listed::stat).toList());
-            for (ImportedFile file : all) {
-                BatchReads.Listed listed = found.get(file.key());
-                if (listed != null) {
-                    file.setExisting(listed, lost.contains(listed.stat().version()));
-                }
-            }
-        }
-
-        @Override
-        protected void copyTogether() throws ObjectStoreException {
-            if (request.has(Option.CHECKSUM)) {
-                Set<VersionId> intact = bucket.readBack()
-                        .findIntactInPacks(files.stream().flatMap(file -> file.unchangedObject().stream()).toList());
-                files.forEach(file -> file.markIntact(intact));
-            }
-            try (ObjectImports.Batch batch = writer.beginBatch()) {
-                try {
-                    for (ImportedFile file : files) {
-                        if (file.offloadMove().isEmpty()) {
-                            file.addTo(batch, file.bytes());
-                        }
-                    }
-                } catch (TransferException.NoSpace | ObjectStoreException.InsufficientStorage _) {
-                    // What has fitted is committed, so that a policy can move it.
-                }
-                try (var _ = Work.waitFor(Wait.DISK)) {
-                    Set<ObjectKey> stored = batch.commit();
-                    files.forEach(file -> file.setStored(stored.contains(file.key())));
-                }
-            }
-        }
     }
 }

@@ -49,16 +49,9 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
     private final Entry.Found entry;
     private final ObjectKey key;
     private final Optional<Tally.Effect> offloadMove;
-    /** The current object. It has its tags only after {@link #reloadObject}. */
-    private Optional<ObjectStat> object = Optional.empty();
-    private boolean lost;
-    /** The version whose bytes were found damaged when they were read back. */
-    private Optional<VersionId> damaged = Optional.empty();
-    /** Whether the batch has read the object back. */
-    private boolean intact;
-    /** The attributes that were last read from the file. */
-    private @Nullable FileAttributes attributes;
-    private Instant knownRead = Instant.EPOCH;
+    private final FileComparison comparison;
+    /** Whether the plan has found the file unchanged, with nothing to report. */
+    private boolean matchedByPlan;
     /** Whether the batch has committed this file. */
     private boolean stored;
     private boolean storedInPack;
@@ -69,6 +62,15 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
         this.job = job;
         this.entry = entry;
         this.key = key;
+        this.comparison = new FileComparison(job, entry, key);
+    }
+
+    FileComparison comparison() {
+        return comparison;
+    }
+
+    private Optional<ObjectStat> object() {
+        return comparison.object();
     }
 
     @Override
@@ -81,11 +83,16 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
         return entry.status().length();
     }
 
-    /** Records the object that the bucket already has under this file's key. */
-    void setExisting(BatchReads.Listed listed, boolean isLost) {
-        object = Optional.of(listed.stat());
-        lost = isLost;
-        knownRead = listed.lastRead().orElse(Instant.EPOCH);
+    /** Tells a walk what the later phases have to do for this file, after it was planned. */
+    void addTo(KeptWalk.Part walk) {
+        FileStatus file = entry.status();
+        if (!matchedByPlan || comparison.isNewOrTouched() || job.writer.isWrittenByThisJob(object().orElseThrow())
+                || findNewRead(file).isPresent()
+                || (offloadMove.isPresent() && comparison.onlyTarget().filter(walk::hasSeenTarget).isEmpty())) {
+            walk.keep(entry, offloadMove);
+        } else {
+            walk.settle(entry, offloadMove, object().orElseThrow(), job.bucket.readBack());
+        }
     }
 
     @Override
@@ -105,60 +112,6 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
         this.stored = stored;
     }
 
-    private void reloadObject() throws ObjectStoreException {
-        object = job.bucket.current(key);
-        lost = object.isPresent()
-                && (damaged.equals(object.map(ObjectStat::version)) || job.bucket.isLost(object.get()));
-    }
-
-    /** Returns the object if the file seems to be unchanged. */
-    Optional<ObjectStat> unchangedObject() {
-        return object.filter(_ -> isUpToDate(entry.status()));
-    }
-
-    void markIntact(Set<VersionId> versions) {
-        intact = object.filter(stat -> versions.contains(stat.version())).isPresent();
-    }
-
-    private boolean isReadable(ObjectStat stat, FileStatus file, Tally tally) {
-        if (job.writer.isWrittenByThisJob(stat)) {
-            return true;
-        }
-        if (intact) {
-            tally.add(Count.READ_BACK, file.length());
-        } else if (job.bucket.readBack().isDamaged(stat, file.length(), tally)) {
-            damaged = Optional.of(stat.version());
-            return false;
-        }
-        return true;
-    }
-
-    private FileAttributes readAttributes() throws IOException {
-        if (attributes == null) {
-            attributes = FileAttributes.of(entry.status(), entry.attributes().isPresent()
-                    ? entry.attributes().get()
-                    : job.tree.readAttributes(name(), entry.status()), key);
-        }
-        return attributes;
-    }
-
-    /** Returns whether the file has an ACL or extended attributes, or its object still holds some. */
-    boolean hasOrHadXattrs() {
-        try {
-            FileAttributes now = readAttributes();
-            return !FileAcls.select(now.xattrs()).isEmpty() || !now.withoutAcls().isEmpty() || now.omitsAcls()
-                    || now.omitsXattrs()
-                    || object.flatMap(FileAttributes::storedIn).flatMap(FileAttributes::mode).isPresent();
-        } catch (IOException _) {
-            // The copy reports the cause.
-            return true;
-        }
-    }
-
-    private boolean isUpToDate(FileStatus file) {
-        return object.isPresent() && difference(object.get(), file).isEmpty();
-    }
-
     @Override
     public void plan(Tally tally) throws ObjectStoreException {
         FileStatus file = entry.status();
@@ -170,14 +123,16 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
         }
         tally.add(Count.TOTAL, file.length());
         job.reads.add(file);
+        int earlierFindings = tally.findings().size();
         reportFindings(tally);
-        if (isUpToDate(file)) {
+        if (comparison.isUpToDate(file)) {
+            matchedByPlan = tally.findings().size() == earlierFindings;
             tally.add(Count.UNCHANGED, file.length());
-        } else if (object.isPresent() && shouldKeepExisting(object.get(), file)) {
-            reportKept(tally, object.get());
+        } else if (object().isPresent() && comparison.shouldKeepExisting(object().get(), file)) {
+            reportKept(tally, object().get());
         } else {
-            tally.add(object.isPresent() ? Count.CHANGED : Count.NEW, file.length());
-            job.forecast.locks().planNew(ObjectLock.NONE, lastModified(file));
+            tally.add(object().isPresent() ? Count.CHANGED : Count.NEW, file.length());
+            job.forecast.locks().planNew(ObjectLock.NONE, FileComparison.lastModified(file));
             if (job.forecast.hasPolicies()) {
                 previewRules(file, tally);
             }
@@ -185,15 +140,17 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
     }
 
     private void previewRules(FileStatus file, Tally tally) throws ObjectStoreException {
-        if (object.isPresent()) {
-            reloadObject();
+        if (object().isPresent()) {
+            comparison.reloadObject();
         }
         offloadMove.ifPresent(move -> tally.add(move, new Tally.Amount(1, file.length())));
         if (job.request.offload().isEmpty()) {
-            job.forecast.count(facts().withTags(tags(object).pairs()), tally);
+            job.forecast.count(facts().withTags(tags(object()).pairs()), tally);
         }
-        if (object.isPresent()) {
-            job.bucket.factsWhenNoncurrent(object.get(), lastModified(file), job.forecast.clock().instant())
+        if (object().isPresent()) {
+            job.bucket
+                    .factsWhenNoncurrent(object().get(), FileComparison.lastModified(file),
+                            job.forecast.clock().instant())
                     .filter(job.forecast::expires).ifPresent(facts -> job.forecast.count(facts, tally));
         }
     }
@@ -215,7 +172,8 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
 
     @Override
     public void addToPack(ObjectImports.Batch batch) throws TransferException.NoSpace, ObjectStoreException {
-        addTo(batch, 0);
+        // A rule may hold an object by its tags, which only the single copy asks.
+        addTo(batch, 0, /* takesTags= */ false);
     }
 
     void awaitPack(Tally tally) throws TransferException, ObjectStoreException {
@@ -225,9 +183,10 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
         stored = storedInPack;
     }
 
-    void addTo(ObjectImports.Batch batch, long localBytes) throws TransferException.NoSpace, ObjectStoreException {
+    void addTo(ObjectImports.Batch batch, long localBytes, boolean takesTags)
+            throws TransferException.NoSpace, ObjectStoreException {
         FileStatus file = entry.status();
-        if (isUpToDate(file) || !mayWrite(file)) {
+        if (comparison.isUpToDate(file) || !mayWrite(file) || !(takesTags || tags(object()).pairs().isEmpty())) {
             return;
         }
         try (BucketWriter.Write write = job.writer.begin(file.length(), localBytes);
@@ -241,17 +200,18 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
 
     /** Reads the object that the file would replace, with its tags. False if that object has to be kept. */
     private boolean mayWrite(FileStatus file) throws ObjectStoreException {
-        if (object.isPresent()) {
-            reloadObject();
+        if (object().isPresent()) {
+            comparison.reloadObject();
         }
-        return object.isEmpty() || !shouldKeepExisting(object.get(), file);
+        return object().isEmpty() || !comparison.shouldKeepExisting(object().get(), file);
     }
 
     private PutRequest putRequest(FileStatus file, SourceFile source) throws IOException {
-        WriteCondition unchanged = object.<WriteCondition>map(stat -> new WriteCondition.IfMatch(stat.etag()))
+        WriteCondition unchanged = object().<WriteCondition>map(stat -> new WriteCondition.IfMatch(stat.etag()))
                 .orElse(WriteCondition.IF_ABSENT);
-        return new PutRequest(job.writer.name(), key, attributes(file, source), tags(object), Set.of(),
-                Optional.empty(), unchanged, job.forecast.locks().of(ObjectLock.NONE, lastModified(file)));
+        return new PutRequest(job.writer.name(), key, attributes(file, source), tags(object()), Set.of(),
+                Optional.empty(), unchanged,
+                job.forecast.locks().of(ObjectLock.NONE, FileComparison.lastModified(file)));
     }
 
     private SourceHistory history(FileStatus file) {
@@ -282,7 +242,7 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
                     | ObjectStoreException.NoSuchKey _) {
                 // The file or the object has changed since it was looked at.
                 job.throttle.throwIfStopped();
-                reloadObject();
+                comparison.reloadObject();
             } catch (FileTree.InUseException e) {
                 tally.report(Kind.UNSTABLE, name(), Posix.reason(e));
                 return;
@@ -303,14 +263,18 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
     }
 
     private void copy(FileStatus file, Tally tally) throws IOException, TransferException, ObjectStoreException {
-        if (isUpToDate(file) && contentsMatch(object.get(), file) && isReadable(object.get(), file, tally)) {
-            Optional<Instant> read = lastRead(file).filter(knownRead.plus(ObjectImports.READ_STEP)::isBefore);
-            if (read.isPresent() && !isOwnRead(file, object.get())) {
-                job.writer.noteRead(object.get(), read.get());
+        if (comparison.isUpToDate(file) && comparison.contentsMatch(object().get(), file)
+                && comparison.isReadable(object().get(), file, tally)) {
+            if (ChangeTimes.hasMoved(file, object().get())) {
+                job.writer.noteChangeTime(object().get(), ChangeTimes.format(file));
             }
-            tally.add(job.writer.isWrittenByThisJob(object.get()) ? Count.COPIED : Count.UNCHANGED, file.length());
+            Optional<Instant> read = findNewRead(file);
+            if (read.isPresent() && !isOwnRead(file, object().get())) {
+                job.writer.noteRead(object().get(), read.get());
+            }
+            tally.add(job.writer.isWrittenByThisJob(object().get()) ? Count.COPIED : Count.UNCHANGED, file.length());
         } else if (offloadMove.isPresent() && file.length() > 0 && mayWrite(file)) {
-            if (!tags(object).pairs().isEmpty() && job.forecast.holds(facts().withTags(tags(object).pairs()))) {
+            if (!tags(object()).pairs().isEmpty() && job.forecast.holds(facts().withTags(tags(object()).pairs()))) {
                 tally.report(Kind.UNWRITABLE, name(), "a rule holds its object on the premises");
                 return;
             }
@@ -327,7 +291,7 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
                 tally.add(Count.COPIED, write.put(putRequest(file, source), history(file), source).size());
             }
         } else {
-            reportKept(tally, object.orElseThrow());
+            reportKept(tally, object().orElseThrow());
             return;
         }
         reportFindings(tally);
@@ -337,7 +301,7 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
     public void compare(Tally tally) throws TransferException, ObjectStoreException {
         FileStatus file = entry.status();
         tally.add(Count.TOTAL, file.length());
-        if (object.isEmpty()) {
+        if (object().isEmpty()) {
             boolean expired = offloadMove.isEmpty() && job.forecast.surelyExpires(facts());
             tally.add(expired ? Count.EXPIRED : Count.DIFFERENT, file.length());
             if (!expired) {
@@ -345,10 +309,10 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
             }
             return;
         }
-        tally.add(Count.SHARED, object.get().size());
-        Optional<String> difference = difference(object.get(), file);
+        tally.add(Count.SHARED, object().get().size());
+        Optional<String> difference = comparison.difference(object().get(), file);
         try {
-            if (difference.isEmpty() && !contentsMatch(object.get(), file)) {
+            if (difference.isEmpty() && !comparison.contentsMatch(object().get(), file)) {
                 difference = Optional.of("contents");
             }
         } catch (IOException e) {
@@ -361,54 +325,9 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
         }
     }
 
-    /** An object that another tool uploaded differs in its age, even if all else is the same. */
-    private Optional<String> difference(ObjectStat object, FileStatus file) {
-        if (lost) {
-            return Optional.of("its bytes are lost; run the import again");
-        }
-        if (file.type() != FileStatus.LINK && object.size() != file.length()) {
-            return Optional.of("size");
-        }
-        if (FileAttributes.storedIn(object).flatMap(FileAttributes::topFolder)
-                .filter(top -> top.depth() == job.topFolder().depth() && top.isOutdatedBy(job.topFolder()))
-                .isPresent()) {
-            return Optional.of("permissions of the top folder");
-        }
-        Optional<String> attribute;
-        try {
-            attribute = readAttributes().findDifference(file, object);
-        } catch (IOException e) {
-            return Optional.of("its ACL and extended attributes cannot be read: " + Posix.reason(e));
-        }
-        return attribute.or(() -> object.modified().isAfter(lastModified(file))
-                ? Optional.of("last-modified time")
-                : Optional.empty());
-    }
-
-    private boolean contentsMatch(ObjectStat object, FileStatus file) throws IOException {
-        if (!job.request.has(Option.CHECKSUM)) {
-            return true;
-        }
-        try (SourceFile source = job.tree.open(name(), file)) {
-            return source.computeEtag(object.partSizes(), job.throttle).equals(object.etag());
-        }
-    }
-
-    /** Whether the object is newer than the file, so that replacing it could lose data. */
-    private boolean shouldKeepExisting(ObjectStat object, FileStatus file) {
-        Optional<Instant> recorded = metadata(object).modified();
-        boolean sameFile = object.size() == file.length()
-                && recorded.filter(time -> time.getEpochSecond() == file.modified().getEpochSecond()).isPresent();
-        return !job.request.has(Option.OVERWRITE) && object.modified().isAfter(file.modified()) && !sameFile;
-    }
-
     /** A file has no tags, and a hold rule may depend on those of the object that it replaces. */
     private static Tags tags(Optional<ObjectStat> replaced) {
         return replaced.map(ObjectStat::tags).orElse(Tags.NONE);
-    }
-
-    private FileMetadata metadata(ObjectStat object) {
-        return FileMetadata.read(object.attributes().metadata(), name().endsWith("/"));
     }
 
     private void reportKept(Tally tally, ObjectStat object) {
@@ -429,10 +348,10 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
 
     private void reportOmissions(Tally tally) {
         try {
-            if (readAttributes().omitsAcls()) {
+            if (comparison.readAttributes().omitsAcls()) {
                 tally.report(Kind.ACL, name(), "it exceeds 16 KiB");
             }
-            if (readAttributes().omitsXattrs()) {
+            if (comparison.readAttributes().omitsXattrs()) {
                 tally.report(Kind.EXTENDED_ATTRIBUTES, name(), "those beyond 16 KiB, including streams");
             }
         } catch (NoSuchFileException _) {
@@ -444,7 +363,7 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
 
     private ObjectAttributes attributes(FileStatus file, SourceFile source) throws IOException {
         FileAttributes kept = FileAttributes.of(file, source.readAttributes(), key);
-        attributes = kept;
+        comparison.setAttributes(kept);
         Map<String, String> metadata = FileMetadata.write(kept.narrow(file));
         if (!source.metadata().isEmpty()) {
             metadata = new HashMap<>(metadata);
@@ -452,7 +371,9 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
         }
         return new ObjectAttributes(Map.of("content-type", FileMetadata.contentType(name(), file)), metadata)
                 .withSystem(ImportedAttributes.NAME,
-                        Optional.of(kept.encode(job.request.prefix(), job.topFolder(), source.isSparse())));
+                        Optional.of(kept.encode(job.request.prefix(), job.topFolder(), source.isSparse())))
+                .withSystem(ImportedAttributes.CHANGE_TIME,
+                        Optional.of(file).filter(ChangeTimes::appliesTo).map(ChangeTimes::format));
     }
 
     @Override
@@ -460,15 +381,11 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
         FileStatus file = entry.status();
         return job.bucket.facts(key, job.rulesReadMetadata ? FileMetadata.write(file) : Map.of())
                 .withSize(file.length())
-                .withCreated(lastModified(file))
+                .withCreated(FileComparison.lastModified(file))
                 .withTags(Map.of())
-                .withLastRead(lastRead(file).orElse(lastModified(file)))
-                .withLockedUntil(job.forecast.locks().expected(ObjectLock.NONE, lastModified(file)).until());
-    }
-
-    /** The store has no time before 1970, and none in the future. The metadata keeps the true one. */
-    private static Instant lastModified(FileStatus file) {
-        return file.modified().isBefore(Instant.EPOCH) ? Instant.EPOCH : file.modified().truncatedTo(ChronoUnit.MILLIS);
+                .withLastRead(lastRead(file).orElse(FileComparison.lastModified(file)))
+                .withLockedUntil(
+                        job.forecast.locks().expected(ObjectLock.NONE, FileComparison.lastModified(file)).until());
     }
 
     /** Returns a file's last read time. Folders and links have none, because every walk reads them. */
@@ -476,6 +393,10 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
         Instant now = job.forecast.clock().instant();
         Instant read = file.accessed().isAfter(now) ? now : file.accessed();
         return file.type() == FileStatus.FILE && read.isAfter(file.modified()) ? Optional.of(read) : Optional.empty();
+    }
+
+    private Optional<Instant> findNewRead(FileStatus file) {
+        return lastRead(file).filter(comparison.knownRead().plus(ObjectImports.READ_STEP)::isBefore);
     }
 
     /**

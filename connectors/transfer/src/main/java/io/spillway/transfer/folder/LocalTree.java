@@ -40,6 +40,9 @@ public final class LocalTree implements FileTree {
     }
 
     private Path resolve(String name) {
+        if (FileNames.isAscii(name) && !name.startsWith("/")) {
+            return root.resolve(name);
+        }
         Path absolute = FileNames.path("/" + name);
         return absolute.getNameCount() == 0 ? root : root.resolve(absolute.subpath(0, absolute.getNameCount()));
     }
@@ -85,6 +88,16 @@ public final class LocalTree implements FileTree {
     @Override
     public TopFolder readTopFolder(int depth) throws IOException {
         return TopFolder.read(root, depth);
+    }
+
+    @Override
+    public boolean hasChangeTimes() {
+        try {
+            return !MountTable.isSmb(MountTable.readFileSystem(root));
+        } catch (IOException _) {
+            // The job's next look at the folder reports the cause.
+            return true;
+        }
     }
 
     @Override

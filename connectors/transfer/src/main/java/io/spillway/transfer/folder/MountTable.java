@@ -10,6 +10,10 @@ import java.util.stream.Stream;
 
 /** The kernel's table of mounts. Reading it never waits for a server. */
 public record MountTable(String text) {
+    public static boolean isSmb(String fileSystem) {
+        return fileSystem.matches("cifs|smb.*");
+    }
+
     public static MountTable read() {
         try {
             return new MountTable(FileNames.escape(Files.readAllBytes(Path.of("/proc/self/mounts"))));
@@ -50,7 +54,7 @@ public record MountTable(String text) {
         List<String> mount = findMount(folder).stream()
                 .map(field -> field.replace("\\040", " ").replace("\\011", "\t").replace("\\134", "\\")).toList();
         String[] source = mount.get(0).replace('\\', '/').replaceAll("^/+|/+$", "").split("/", 2);
-        if (source.length < 2 || !mount.get(2).matches("cifs|smb.*")) {
+        if (source.length < 2 || !isSmb(mount.get(2))) {
             return Optional.empty();
         }
         String port = Stream.of(mount.get(3).split(",")).filter(option -> option.startsWith("port="))

@@ -12,23 +12,29 @@ record OptionalFolder(ImportedFile folder) implements Transfer.Item {
         return folder.name();
     }
 
+    void addTo(KeptWalk.Part walk) {
+        if (folder.comparison().hasOrHadXattrs()) {
+            folder.addTo(walk);
+        }
+    }
+
     @Override
     public void plan(Tally tally) throws ObjectStoreException {
-        if (folder.hasOrHadXattrs()) {
+        if (folder.comparison().hasOrHadXattrs()) {
             folder.plan(tally);
         }
     }
 
     @Override
     public void copy(Tally tally) throws TransferException, ObjectStoreException {
-        if (folder.hasOrHadXattrs()) {
+        if (folder.comparison().hasOrHadXattrs()) {
             folder.copy(tally);
         }
     }
 
     @Override
     public void compare(Tally tally) throws TransferException, ObjectStoreException {
-        if (folder.hasOrHadXattrs()) {
+        if (folder.comparison().hasOrHadXattrs()) {
             folder.compare(tally);
         }
     }

@@ -9,6 +9,7 @@ import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.bucket.Bucket;
 import io.spillway.transfer.bucket.BucketWriter;
 import io.spillway.transfer.bucket.Forecast;
+import io.spillway.transfer.folder.KeptWalk;
 
 /** Supplies the transfers of file shares, which are offloads and put-backs, to the jobs that run them. */
 public interface ShareTransfers {
@@ -19,7 +20,7 @@ public interface ShareTransfers {
     boolean takesOver(TransferRequest request, TransferRequest earlier);
 
     /** Returns an opener for all attempts of one run of a job. */
-    Opener newOpener();
+    Opener newOpener(KeptWalk walk);
 
     interface Opener {
         Transfer open(TransferJob job, Bucket bucket, BucketWriter writer, Forecast forecast, Throttle throttle)

@@ -5,9 +5,12 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -29,6 +32,7 @@ import io.spillway.transfer.Tally.Amount;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.folder.AllowedFolders;
+import io.spillway.transfer.folder.KeptWalk;
 import io.spillway.transfer.job.TransferJob.Phase;
 import io.spillway.transfer.job.TransferJob.Progress;
 
@@ -52,6 +56,9 @@ public final class TransferJobs extends JobRunner<TransferJob> {
     private final Set<JobRun<TransferJob>> idle = ConcurrentHashMap.newKeySet();
     /** The totals copied, by the kind of job. */
     private final Map<String, Amount> copied = new ConcurrentHashMap<>();
+
+    /** The walks of the latest plans, by job. */
+    private final Map<String, KeptWalk> walks = new ConcurrentHashMap<>();
 
     /** @param alarms raises the alarm of a subject, or clears it if there is no message */
     public TransferJobs(JobStore store, Transfers transfers, Host host,
@@ -123,10 +130,20 @@ public final class TransferJobs extends JobRunner<TransferJob> {
                 : super.stateAfter(job, action);
     }
 
-    /** A job that is resumed replaces any other between the same two places. */
+    /** Starts a job for a caller that has not paused since its plan, so that it may use the plan's walk. */
+    public synchronized TransferJob startAtOnce(String id) throws JobRefusedException, ObjectStoreException {
+        return apply(id, JobAction.RESUME);
+    }
+
     @Override
     public synchronized TransferJob control(String id, JobAction action)
             throws JobRefusedException, ObjectStoreException {
+        walks.remove(id);
+        return apply(id, action);
+    }
+
+    /** A job that is resumed replaces any other between the same two places. */
+    private TransferJob apply(String id, JobAction action) throws JobRefusedException, ObjectStoreException {
         TransferJob job = loadJob(id);
         boolean resumes = action == JobAction.RESUME && stateAfter(job, action).isPresent();
         if (resumes && job.progress().phase() != Phase.COMPARE) {
@@ -206,7 +223,7 @@ public final class TransferJobs extends JobRunner<TransferJob> {
 
     @Override
     protected PeriodicTask.Work createStep(JobRun<TransferJob> run) {
-        var transfer = new TransferRun(run, store, transfers, shares, host().ticker(),
+        var transfer = new TransferRun(run, store, transfers, shares, host().ticker(), walkOf(run),
                 amount -> copied.merge(run.job().request().kind(), amount, Amount::plus));
         return () -> {
             while (!tryAcquireSlot(run)) {
@@ -219,6 +236,15 @@ public final class TransferJobs extends JobRunner<TransferJob> {
                 idle.add(run);
             }
         };
+    }
+
+    private KeptWalk walkOf(JobRun<TransferJob> run) {
+        var walk = new KeptWalk(transfers.clock());
+        if (run.state() == JobState.PLANNING) {
+            walks.put(run.job().id(), walk);
+            return walk;
+        }
+        return Objects.requireNonNullElse(walks.remove(run.job().id()), walk);
     }
 
     private synchronized boolean tryAcquireSlot(JobRun<TransferJob> run) {
@@ -267,6 +293,11 @@ public final class TransferJobs extends JobRunner<TransferJob> {
             return;
         }
         idle.retainAll(runs());
+        if (walks.containsKey(job.id())) {
+            // Nobody may ever start this plan.
+            CompletableFuture.delayedExecutor(KeptWalk.MAX_AGE.toSeconds(), TimeUnit.SECONDS)
+                    .execute(() -> walks.remove(job.id()));
+        }
         // A failed plan has been reported to its operator. A copy that fails days later needs an alarm.
         alarm(job.id(), job.problem().filter(_ -> job.state() == JobState.FAILED && run.state() == JobState.RUNNING)
                 .map(why -> "failed: " + why));

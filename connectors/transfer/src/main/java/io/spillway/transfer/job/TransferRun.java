@@ -32,6 +32,7 @@ import io.spillway.transfer.Transfer.Item;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.bucket.FreeSpace;
+import io.spillway.transfer.folder.KeptWalk;
 import io.spillway.transfer.job.TransferJob.Phase;
 import io.spillway.transfer.job.TransferJob.Progress;
 import org.slf4j.Logger;
@@ -64,20 +65,22 @@ final class TransferRun {
     private final List<Finding> unsaved = new ArrayList<>();
     private final EarlyRuns earlyRuns;
     private final ShareTransfers.Opener shareOpener;
+    private final KeptWalk walk;
     private final long attemptBegun;
     /** What has reached the destination, in any order, and also by items that were stopped halfway. */
     private final AtomicReference<Tally.Amount> arrived = new AtomicReference<>(Tally.Amount.NONE);
     private Progress progress;
 
     TransferRun(JobRun<TransferJob> run, JobStore store, Transfers transfers, OffloadedShares shares, Ticker ticker,
-            Consumer<Tally.Amount> copied) {
+            KeptWalk walk, Consumer<Tally.Amount> copied) {
+        this.walk = walk;
         this.run = run;
         this.job = run.job();
         this.throttle = run.throttle();
         this.store = store;
         this.transfers = transfers;
         this.shares = shares;
-        this.shareOpener = transfers.shares().newOpener();
+        this.shareOpener = transfers.shares().newOpener(walk);
         this.ticker = ticker;
         this.copied = copied;
         this.progress = job.progress();
@@ -92,7 +95,8 @@ final class TransferRun {
         // A job that was planned on nearly full disks leaves clients more as space is freed.
         progress = progress.with(progress.survey().withMinHeadroom(FreeSpace.headroom(transfers.tiering().capacity())));
         FreeSpace space = new FreeSpace(transfers.tiering(), progress.survey().headroom());
-        try (Transfer transfer = transfers.open(job, store.credentials(job.id()), space, throttle, shareOpener)) {
+        boolean plans = progress.phase() == Phase.PLAN;
+        try (Transfer transfer = transfers.open(job, store.credentials(job.id()), space, throttle, shareOpener, walk)) {
             advance(transfer);
         } catch (TransferException.NoSpace e) {
             idle.run();
@@ -105,6 +109,11 @@ final class TransferRun {
             // One volume, or the directory's disk, can be full while the sum of the volumes is not.
             new SpaceRequest().requestSpace();
             throw e;
+        } finally {
+            if (!plans) {
+                // The next attempt follows a failure or a wait, during which either side may have changed.
+                walk.discard();
+            }
         }
     }
 
@@ -216,9 +225,11 @@ final class TransferRun {
     /** Processes the current phase's items from the cursor to the end. */
     private void runPhase(Transfer transfer, OrderedPool.Step step)
             throws TransferException, ObjectStoreException, InterruptedException {
-        Transfer.Items items = progress.phase() == Phase.COPY
-                ? transfer.itemsToCopy(progress.cursor(), excludes, progress.of(Phase.PLAN))
-                : transfer.items(progress.cursor(), excludes);
+        Transfer.Items items = switch (progress.phase()) {
+            case PLAN -> transfer.itemsToPlan(progress.cursor(), excludes);
+            case COPY -> transfer.itemsToCopy(progress.cursor(), excludes, progress.of(Phase.PLAN));
+            case COMPARE -> transfer.itemsToCompare(progress.cursor(), excludes, progress.of(Phase.COPY));
+        };
         Pass pass = new Pass();
         try (OrderedPool pool = new OrderedPool(transfers.threads(transfer), transfers.sizer(transfer, items),
                 (item, tally) -> {

@@ -32,6 +32,7 @@ import io.spillway.transfer.bucket.Tiering;
 import io.spillway.transfer.export.FolderExport;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.folder.FolderImport;
+import io.spillway.transfer.folder.KeptWalk;
 import io.spillway.transfer.folder.LocalTree;
 import io.spillway.transfer.job.TransferJob.Survey;
 import io.spillway.transfer.s3.S3Import;
@@ -48,7 +49,7 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
         AllowedFolders sources, AllowedFolders destinations, ShareTransfers shares,
         int threads, InstantSource clock, FormatLevels levels) {
     Transfer open(TransferJob job, Map<String, String> credentials, FreeSpace space, Throttle throttle,
-            ShareTransfers.Opener shareOpener)
+            ShareTransfers.Opener shareOpener, KeptWalk walk)
             throws TransferException, ObjectStoreException {
         TransferRequest request = job.request();
         Bucket bucket = new Bucket(store, reads, request, tiering.losses(),
@@ -69,7 +70,7 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
         }
         return switch (request.route()) {
             case Route.FromFolder(Folder folder) -> new FolderImport(request, LocalTree.of(folder, sources), bucket,
-                    writer, forecast, throttle, tiering.directTargets());
+                    writer, forecast, throttle, tiering.directTargets(), walk);
             case Route.ToFolder(Folder folder) ->
                 new FolderExport(request, "", folder, destinations, bucket, throttle, levels.current());
             case Route.FromS3 s3 ->

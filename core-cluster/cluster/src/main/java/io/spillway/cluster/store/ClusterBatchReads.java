@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.encryption.Envelope;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.name.ContainerName;
@@ -57,7 +58,8 @@ record ClusterBatchReads(ClusterReads store, LocalNode node, AccessCheck access,
                     after.startsWith(before) ? after : before, Math.min(limit, sorted.size() - next)));
             for (ObjectVersion version : page.versions()) {
                 if (wanted.contains(version.key())) {
-                    found.put(version.key(), new Listed(version.stat(bucket), version.lastRead()));
+                    found.put(version.key(),
+                            new Listed(version.stat(bucket), version.lastRead(), version.onlyTarget()));
                 }
             }
             if (page.next().isEmpty()) {
@@ -71,6 +73,16 @@ record ClusterBatchReads(ClusterReads store, LocalNode node, AccessCheck access,
             next = passed;
         }
         return found;
+    }
+
+    @Override
+    public List<KeyAndSize> listSizes(ContainerName bucket, String prefix, String after) throws ObjectStoreException {
+        ContainerRef container = access.find(bucket).ref();
+        // The bucket's leader may run the previous release.
+        return node.directory().levels().current().isAtLeast(FormatLevel.V27)
+                ? node.directory().listSizes(container, prefix, after)
+                : node.directory().list(container, new ListRequest(prefix, "", after, ListRequest.MAX_LIMIT)).versions()
+                        .stream().map(version -> new KeyAndSize(version.key().value(), version.head().size())).toList();
     }
 
     @Override

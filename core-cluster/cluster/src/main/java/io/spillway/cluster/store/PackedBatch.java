@@ -15,6 +15,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 import io.spillway.cluster.api.encryption.Envelope;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.imports.DirectPack;
 import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -52,7 +53,8 @@ final class PackedBatch implements ObjectImports.Batch {
     private final List<Appended> appended = new ArrayList<>();
     private final Set<ObjectKey> stored = new HashSet<>();
 
-    private record Appended(VersionId version, ObjectHead head, BlockCrcs blocks, SourceHistory history) {}
+    private record Appended(VersionId version, ObjectHead head, BlockCrcs blocks, SourceHistory history,
+            WriteCondition condition) {}
 
     PackedBatch(LocalNode node, ObjectEncryption encryption, RequestContext context, ContainerEntry container,
             DirectPack pack, UnaryOperator<Instant> clampTime) {
@@ -67,10 +69,14 @@ final class PackedBatch implements ObjectImports.Batch {
     @Override
     public void add(PutRequest request, SourceHistory history, ObjectSource source)
             throws ObjectStoreException, IOException {
-        if (!request.container().equals(container.name()) || !request.condition().equals(WriteCondition.IF_ABSENT)
-                || !request.lock().equals(ObjectLock.NONE) || !request.checksums().isEmpty()
+        if (!request.container().equals(container.name()) || !request.lock().equals(ObjectLock.NONE)
+                || !request.checksums().isEmpty()
                 || !history.partSizes().isEmpty() || !source.expectedChecksums().isEmpty()) {
-            throw new IllegalArgumentException("a pack takes new keys of one bucket without locks, parts or checksums");
+            throw new IllegalArgumentException("a pack takes keys of one bucket without locks, parts or checksums");
+        }
+        if (!request.condition().equals(WriteCondition.IF_ABSENT)
+                && !node.directory().levels().current().isAtLeast(FormatLevel.V27)) {
+            throw new IOException("an object of a shared pack replaces another only from format level 27");
         }
         StoragePolicyName policy = node.choosePolicy(container, request.storagePolicy()).name();
         Optional<BodyKey> key = encryption.newKey(container, context.encryption());
@@ -89,7 +95,7 @@ final class PackedBatch implements ObjectImports.Batch {
                 history.etag().orElseGet(() -> HexFormat.of().formatHex(md5.finish())),
                 Envelope.replace(request.attributes(), key.map(BodyKey::envelope)), request.tags(), List.of(), policy,
                 List.of(), ObjectLock.NONE);
-        appended.add(new Appended(version, head, new BlockCrcs(crcs), history));
+        appended.add(new Appended(version, head, new BlockCrcs(crcs), history, request.condition()));
     }
 
     static InputStream asStream(ObjectSource source, RunningChecksums.DigestFeeder.Digest digest) {
@@ -122,7 +128,7 @@ final class PackedBatch implements ObjectImports.Batch {
             Appended object = appended.get(i);
             objects.add(new ObjectCommand.PackedObject(object.version, object.head, object.blocks,
                     uploaded.entries().get(i), clampTime.apply(object.history.lastModified()),
-                    object.history.lastRead().map(clampTime)));
+                    object.history.lastRead().map(clampTime), object.condition));
         }
         Outcome outcome = node.proposals().propose(context, new ObjectCommand.ImportPack(container.ref(),
                 uploaded.receipt(), PackEntry.bytes(uploaded.entries().subList(0, to)), objects,

@@ -268,6 +268,16 @@ final class VersionImports implements ObjectImports {
     }
 
     @Override
+    public void importChangeTime(RequestContext context, ObjectRef ref, String time) throws ObjectStoreException {
+        ContainerEntry container = access.resolveAndAuthorise(context, Action.WRITE_OBJECT, ref.container(), ref.key());
+        if (directory.levels().current().isAtLeast(FormatLevel.V27)) {
+            node.proposals().apply(context,
+                    new ObjectCommand.NoteChangeTime(container.ref(), ref.key(), ref.version().orElseThrow(), time),
+                    CommandSubject.of(container.name()));
+        }
+    }
+
+    @Override
     public VersionId importMarker(RequestContext context, ContainerName name, ObjectKey key, Instant lastModified,
             WriteCondition condition)
             throws ObjectStoreException {

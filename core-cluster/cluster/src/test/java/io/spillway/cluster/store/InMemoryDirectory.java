@@ -28,6 +28,7 @@ import io.spillway.cluster.api.name.Namespaces;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.BatchReads;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ChecksumDigest;
 import io.spillway.cluster.api.object.Containers;
@@ -198,7 +199,7 @@ final class InMemoryDirectory implements Directory {
         }
         Version before = in.objects.put(head.key(),
                 new Version(new ObjectVersion(head, version, Optional.empty(), now(), "STANDARD",
-                        digest(placed), placed.size(), Optional.empty()), placed));
+                        digest(placed), placed.size(), Optional.empty(), Optional.empty()), placed));
         if (before != null) {
             drop(before.metachunks());
         }
@@ -217,7 +218,7 @@ final class InMemoryDirectory implements Directory {
                 row.head().checksums(), row.head().storagePolicy(), row.head().partSizes());
         in.objects.put(replace.key(),
                 new Version(new ObjectVersion(head, row.version(), Optional.empty(), now(), row.storageClass(),
-                        row.digest(), row.metachunks(), row.lastRead()), current.metachunks()));
+                        row.digest(), row.metachunks(), row.lastRead(), row.onlyTarget()), current.metachunks()));
         return new Outcome.Written(row.version(), now(), Optional.empty());
     }
 
@@ -408,6 +409,11 @@ final class InMemoryDirectory implements Directory {
     @Override
     public Tags tags(ContainerRef container) {
         throw new AssertionError();
+    }
+
+    @Override
+    public List<BatchReads.KeyAndSize> listSizes(ContainerRef container, String prefix, String after) {
+        throw new UnsupportedOperationException();
     }
 
     @Override

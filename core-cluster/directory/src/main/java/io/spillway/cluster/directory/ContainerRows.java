@@ -10,6 +10,7 @@ import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.BatchReads;
 import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
@@ -60,6 +61,10 @@ public interface ContainerRows extends VersionRows {
 
     /** A page of current versions in key order; keys folded by a delimiter are skipped by index, not scanned. */
     VersionPage list(ContainerRef container, ListRequest request) throws ObjectStoreException;
+
+    /** Works as {@link BatchReads#listSizes} describes, from format level 27. */
+    List<BatchReads.KeyAndSize> listSizes(ContainerRef container, String prefix, String after)
+            throws ObjectStoreException;
 
     /** Lists like {@link #list}, adding the details of every object and folder marker. */
     FileOperations.DetailedListing listDetails(ContainerRef container, ListRequest request) throws ObjectStoreException;

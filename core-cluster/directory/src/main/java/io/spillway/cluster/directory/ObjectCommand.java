@@ -187,7 +187,7 @@ public sealed interface ObjectCommand extends ContainerCommand {
     }
 
     /**
-     * Creates objects whose only copy is in a verified pack, and refuses those whose keys exist. Returns
+     * Creates objects whose only copy is in a verified pack, and refuses those whose conditions fail. Returns
      * {@link Outcome.Each}. Several commands may share a pack.
      *
      * @param filled the bytes of the pack's entries, up to the last one of this command
@@ -201,9 +201,13 @@ public sealed interface ObjectCommand extends ContainerCommand {
             }
         }
 
+        public boolean replacesObjects() {
+            return objects.stream().anyMatch(object -> !object.condition().equals(WriteCondition.IF_ABSENT));
+        }
+
         @Override
         public FormatLevel minimumLevel() {
-            return FormatLevel.V26;
+            return replacesObjects() ? FormatLevel.V27 : FormatLevel.V26;
         }
     }
 
@@ -225,7 +229,19 @@ public sealed interface ObjectCommand extends ContainerCommand {
 
     /** A version that is one metachunk, and its position in a pack. */
     record PackedObject(VersionId version, ObjectHead head, BlockCrcs blocks, PackEntry entry, Instant modified,
-            Optional<Instant> lastRead) {}
+            Optional<Instant> lastRead, WriteCondition condition) {}
+
+    /**
+     * Records the change time at which an imported file was found to have a version's bytes. A version that is gone is
+     * ignored.
+     */
+    record NoteChangeTime(ContainerRef container, ObjectKey key, VersionId version,
+            String time) implements ObjectCommand {
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V27;
+        }
+    }
 
     /**
      * Replaces the current null version by its encrypted copy, which keeps its times. Refused if anything about the

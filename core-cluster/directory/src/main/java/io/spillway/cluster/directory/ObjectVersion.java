@@ -17,10 +17,11 @@ import io.spillway.cluster.api.object.ObjectStat;
  * @param digest SHA-256 over the block checksums of its metachunks in order, lower-case hex
  * @param metachunks how many it has
  * @param lastRead in steps of a day; empty if never since it was written
+ * @param onlyTarget the target of a version that has no local copy
  */
 public record ObjectVersion(ObjectHead head, VersionId version, Optional<VersionId> publicId, Instant modified,
         String storageClass, String digest,
-        int metachunks, Optional<Instant> lastRead) {
+        int metachunks, Optional<Instant> lastRead, Optional<String> onlyTarget) {
     public ObjectKey key() {
         return head.key();
     }
@@ -28,7 +29,7 @@ public record ObjectVersion(ObjectHead head, VersionId version, Optional<Version
     /** Returns this version with {@link VersionId#NULL} as its public ID. */
     public ObjectVersion asNull() {
         return new ObjectVersion(head, version, Optional.of(VersionId.NULL), modified, storageClass, digest, metachunks,
-                lastRead);
+                lastRead, onlyTarget);
     }
 
     /** Returns the client's view of this version. */

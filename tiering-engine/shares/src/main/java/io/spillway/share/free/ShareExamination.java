@@ -45,7 +45,7 @@ final class ShareExamination {
         this.request = request;
         this.share = share;
         this.reads = new ReadEvidence(now);
-        if (Set.of("cifs", "smb3", "smbfs").contains(share.fileSystem()) && !request.listOnly()) {
+        if (MountTable.isSmb(share.fileSystem()) && !request.listOnly()) {
             String address = MountTable.read().findSmbAddress(share.address()).orElse("smb://SERVER/SHARE");
             throw new Refused("through an SMB mount, other users could read the quarantine, and owners and streams"
                     + " would be lost. While it is still mounted, complete the copies with: "

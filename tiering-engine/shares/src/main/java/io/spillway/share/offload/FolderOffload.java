@@ -168,14 +168,32 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
 
     @Override
     public Items items(String after, Excludes excludes) throws TransferException, ObjectStoreException {
-        return copier.inBatches(new SelectedItems(after, excludes, /* copying= */ false));
+        return copier.inBatchesToCompare(new SelectedItems(after, excludes, /* copying= */ false));
+    }
+
+    @Override
+    public Items itemsToPlan(String after, Excludes excludes) throws TransferException, ObjectStoreException {
+        return copier.keepingWalk(new SelectedItems(after, excludes, /* copying= */ false), after);
     }
 
     @Override
     public Items itemsToCopy(String after, Excludes excludes, Tally plan)
             throws TransferException, ObjectStoreException {
-        return copier.withPackUploadsAhead(copier.inBatches(new SelectedItems(after, excludes, /* copying= */ true)),
-                after, plan);
+        requireMounted();
+        return copier.withPackUploadsAhead(copier.mayReplayWalk(after)
+                ? copier.replayForCopy(selection::remember)
+                : copier.inBatches(new SelectedItems(after, excludes, /* copying= */ true)), after, plan);
+    }
+
+    @Override
+    public Items itemsToCompare(String after, Excludes excludes, Tally copy)
+            throws TransferException, ObjectStoreException {
+        return copier.mayCompareByWalk(after, copy) ? copier.replayForComparison() : items(after, excludes);
+    }
+
+    @Override
+    public List<Notice> describePlan(Tally plan) {
+        return copier.describeComparison(plan);
     }
 
     @Override

@@ -254,6 +254,11 @@ public final class SmbTree implements FileTree {
     }
 
     @Override
+    public boolean hasChangeTimes() {
+        return false;
+    }
+
+    @Override
     public boolean isOwnFolder(String name) {
         return false;
     }

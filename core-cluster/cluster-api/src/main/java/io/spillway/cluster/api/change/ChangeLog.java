@@ -129,7 +129,7 @@ public interface ChangeLog {
             STORED,
             /** The container's tags, quotas, versioning, Object Lock or notifications changed. */
             SETTINGS,
-            /** A version's access control list changed. */
+            /** A version's access control list changed, or the change time of its imported file. */
             ACL,
             /**
              * A RestoreObject request was accepted, or is complete. From format level 25, for notification rules only.

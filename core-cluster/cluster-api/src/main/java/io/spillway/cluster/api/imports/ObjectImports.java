@@ -8,6 +8,7 @@ import java.util.Set;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ImportedAttributes;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectSource;
 import io.spillway.cluster.api.object.ObjectStat;
@@ -52,8 +53,9 @@ public interface ObjectImports {
     Batch beginBatch(RequestContext context, ContainerName container) throws ObjectStoreException;
 
     /**
-     * Begins a batch whose objects are stored only in a pack, which needs format level 26. It takes only new keys
-     * without locks or parts, from sources that know their length and announce no checksum.
+     * Begins a batch whose objects are stored only in a pack, which needs format level 26. It takes objects
+     * without locks or parts, from sources that know their length and announce no checksum. Below level 27, it takes
+     * only new keys.
      */
     Batch beginPack(RequestContext context, ContainerName container, DirectPack pack) throws ObjectStoreException;
 
@@ -92,4 +94,10 @@ public interface ObjectImports {
      * gone.
      */
     void importRead(RequestContext context, ObjectRef version, Instant at) throws ObjectStoreException;
+
+    /**
+     * Sets {@link ImportedAttributes#CHANGE_TIME}, after a file was found to have a version's bytes still. It does
+     * nothing below format level 27.
+     */
+    void importChangeTime(RequestContext context, ObjectRef version, String time) throws ObjectStoreException;
 }

@@ -18,11 +18,20 @@ public interface BatchReads {
      * A current version as a listing shows it, which is without its tags.
      *
      * @param lastRead in steps of a day; empty if it was never read
+     * @param onlyTarget the target of a version that has no local copy
      */
-    record Listed(ObjectStat stat, Optional<Instant> lastRead) {}
+    record Listed(ObjectStat stat, Optional<Instant> lastRead, Optional<String> onlyTarget) {}
 
     /** The current versions of the keys that have one. Neighbouring keys share one page of the bucket. */
     Map<ObjectKey, Listed> find(ContainerName bucket, Collection<ObjectKey> keys) throws ObjectStoreException;
+
+    record KeyAndSize(String key, long size) {}
+
+    /**
+     * Returns the next current objects under a prefix, in key order. Only an empty page is the end. It is for counting:
+     * several times faster than a listing, it does not verify the rows.
+     */
+    List<KeyAndSize> listSizes(ContainerName bucket, String prefix, String after) throws ObjectStoreException;
 
     /**
      * Reads small versions into memory and verifies them. Neighbours in a pack share one request, and bypass the read

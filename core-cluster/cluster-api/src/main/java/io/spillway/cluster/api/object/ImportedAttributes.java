@@ -6,6 +6,8 @@ import io.spillway.cluster.api.object.ObjectWriter.CopyRequest;
 /** The system attribute in which an import keeps a file's ACLs and extended attributes. No client can write it. */
 public final class ImportedAttributes {
     public static final String NAME = "file";
+    /** A second attribute has the file's change time when its bytes were last read. */
+    public static final String CHANGE_TIME = "ctime";
 
     private ImportedAttributes() {}
 

@@ -56,6 +56,7 @@ final class CommitCodec {
     /** The format of {@link Outcome.Each}, which a bucket's file keeps for an hour. */
     static final byte BATCH_OUTCOME_FORMAT = 9;
     private static final byte PACK_FORMAT = 10;
+    private static final byte REPLACING_PACK_FORMAT = 11;
     /** The condition of most imports is encoded once. */
     private static final byte[] IF_ABSENT = Cbor.encode(WriteCondition.IF_ABSENT, WriteCondition.class);
     /** The initial buffer size for one commit, without inline data. */
@@ -88,8 +89,8 @@ final class CommitCodec {
                     batch,
                     CommitCodec::writeRecalls));
             case ObjectCommand.ImportPack pack ->
-                Optional.of(encode(operation, PACK_FORMAT, TYPICAL_COMMIT_BYTES * pack.objects().size(), pack,
-                        CommitCodec::writePack));
+                Optional.of(encode(operation, pack.replacesObjects() ? REPLACING_PACK_FORMAT : PACK_FORMAT,
+                        TYPICAL_COMMIT_BYTES * pack.objects().size(), pack, CommitCodec::writePack));
             case Command _ -> Optional.empty();
         };
     }
@@ -129,7 +130,7 @@ final class CommitCodec {
 
     static boolean canDecode(byte format) {
         return format == FORMAT_VERSION || format == IMPORTS_FORMAT || format == RECALLS_FORMAT
-                || format == PACK_FORMAT;
+                || format == PACK_FORMAT || format == REPLACING_PACK_FORMAT;
     }
 
     static Operation decode(byte[] bytes, int offset) {
@@ -142,7 +143,8 @@ final class CommitCodec {
             var container = new ContainerRef(readId(in, 32));
             Command command = switch (bytes[offset]) {
                 case IMPORTS_FORMAT -> readImports(in, container);
-                case PACK_FORMAT -> readPack(in, container);
+                case PACK_FORMAT -> readPack(in, container, _ -> WriteCondition.IF_ABSENT);
+                case REPLACING_PACK_FORMAT -> readPack(in, container, _ -> readCondition(readBytes(in)));
                 case RECALLS_FORMAT -> readRecalls(in, container);
                 default -> readCommit(in, container);
             };
@@ -190,11 +192,7 @@ final class CommitCodec {
         out.write(HEX.parseHex(commit.version().value()));
         writeHead(out, commit.head());
         writeList(out, commit.metachunks(), CommitCodec::writeMetachunk);
-        writeBytes(out, switch (commit.condition()) {
-            case WriteCondition.Always _ -> new byte[0];
-            case WriteCondition.IfAbsent _ -> IF_ABSENT;
-            case WriteCondition other -> Cbor.encode(other, WriteCondition.class);
-        });
+        writeBytes(out, encodeCondition(commit.condition()));
         out.writeLong(commit.graces().remote().toMillis());
     }
 
@@ -220,6 +218,7 @@ final class CommitCodec {
     private static void writePack(DataOutputStream out, ObjectCommand.ImportPack pack) throws IOException {
         writeBytes(out, Cbor.encode(pack.pack()));
         out.writeLong(pack.filled());
+        boolean hasConditions = pack.replacesObjects();
         writeList(out, pack.objects(), (_, object) -> {
             out.write(HEX.parseHex(object.version().value()));
             writeHead(out, object.head());
@@ -228,16 +227,20 @@ final class CommitCodec {
             out.writeLong(object.entry().length());
             writeInstant(out, object.modified());
             writeOptional(out, object.lastRead(), CommitCodec::writeInstant);
+            if (hasConditions) {
+                writeBytes(out, encodeCondition(object.condition()));
+            }
         });
         out.writeLong(pack.graces().remote().toMillis());
     }
 
-    private static Command readPack(DataInputStream in, ContainerRef container) throws IOException {
+    private static Command readPack(DataInputStream in, ContainerRef container, Reader<WriteCondition> condition)
+            throws IOException {
         return new ObjectCommand.ImportPack(container, Cbor.decode(readBytes(in), DirectPack.Receipt.class),
                 in.readLong(),
                 readList(in, _ -> new ObjectCommand.PackedObject(new VersionId(readId(in, 16)), readHead(in),
                         new BlockCrcs(readBytes(in)), new PackEntry(in.readLong(), in.readLong()), readInstant(in),
-                        readOptional(in, CommitCodec::readInstant))),
+                        readOptional(in, CommitCodec::readInstant), condition.read(in))),
                 new Graces(Duration.ofMillis(in.readLong())));
     }
 
@@ -331,6 +334,14 @@ final class CommitCodec {
 
     private static ObjectLock readLock(byte[] bytes) {
         return bytes.length == 0 ? ObjectLock.NONE : Cbor.decode(bytes, ObjectLock.class);
+    }
+
+    private static byte[] encodeCondition(WriteCondition condition) {
+        return switch (condition) {
+            case WriteCondition.Always _ -> new byte[0];
+            case WriteCondition.IfAbsent _ -> IF_ABSENT;
+            case WriteCondition other -> Cbor.encode(other, WriteCondition.class);
+        };
     }
 
     private static WriteCondition readCondition(byte[] bytes) {

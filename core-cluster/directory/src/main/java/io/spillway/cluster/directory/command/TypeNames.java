@@ -42,6 +42,7 @@ final class TypeNames {
             Map.entry(ObjectCommand.ReplaceAttributes.class, "attributes"),
             Map.entry(ObjectCommand.TagObject.class, "tags"),
             Map.entry(ObjectCommand.SetObjectAcl.class, "acl"),
+            Map.entry(ObjectCommand.NoteChangeTime.class, "change-time"),
             Map.entry(ObjectCommand.RenameObjects.class, "rename"),
             Map.entry(ObjectCommand.MoveObject.class, "move-object"),
             Map.entry(ObjectCommand.UpdateAttributes.class, "update-attributes"),

@@ -133,6 +133,7 @@ public final class ContainerApplier {
             case ObjectCommand.DeleteObject delete -> ObjectCommands.delete(tx, delete);
             case ObjectCommand.ReplaceAttributes replace -> ObjectCommands.replaceAttributes(tx, replace);
             case ObjectCommand.SetObjectAcl acl -> ObjectCommands.setAcl(tx, acl);
+            case ObjectCommand.NoteChangeTime note -> ObjectCommands.noteChangeTime(tx, note);
             case ObjectCommand.RenameObjects rename -> Renames.apply(tx, rename);
             case ObjectCommand.MoveObject move -> Renames.move(tx, move);
             case ObjectCommand.UpdateAttributes update -> ObjectCommands.updateAttributes(tx, update);
@@ -247,7 +248,7 @@ public final class ContainerApplier {
     private static boolean isWrite(ContainerCommand command) {
         return switch (command) {
             case StreamCommand.ApplyDivergent _,ObjectCommand.MoveObject _,ObjectCommand.ImportObjects _ -> true;
-            case ObjectCommand.ImportPack _,ObjectCommand.ImportRemote _ -> true;
+            case ObjectCommand.ImportPack _,ObjectCommand.ImportRemote _,ObjectCommand.NoteChangeTime _ -> true;
             case TieringCommand.UpdateLedger _ -> true;
             case TieringCommand.CommitRecalls _ -> false;
             case HistoryCommand.RecreateFile _,HistoryCommand.ReopenFile _,HistoryCommand.PurgeHistory _ -> false;

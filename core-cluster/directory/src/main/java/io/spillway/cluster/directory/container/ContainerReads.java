@@ -16,6 +16,7 @@ import io.spillway.cluster.api.event.NotificationRule;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.BatchReads;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.FileOperations;
@@ -112,6 +113,8 @@ public interface ContainerReads extends HistoryReads {
     FileOperations.DetailedListing listDetails(ListRequest request);
 
     VersionPage list(ListRequest request);
+
+    List<BatchReads.KeyAndSize> sizes(String prefix, String after);
 
     Optional<UploadEntry> upload(UploadId upload);
 

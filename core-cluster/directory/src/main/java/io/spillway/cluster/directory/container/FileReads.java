@@ -20,6 +20,7 @@ import io.spillway.cluster.api.event.NotificationRule;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.BatchReads;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.FileOperations;
@@ -214,6 +215,11 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
     @Override
     public VersionPage list(ListRequest request) {
         return Listings.listVersionPage(file, request);
+    }
+
+    @Override
+    public List<BatchReads.KeyAndSize> sizes(String prefix, String after) {
+        return Listings.listSizes(file, prefix, after);
     }
 
     @Override

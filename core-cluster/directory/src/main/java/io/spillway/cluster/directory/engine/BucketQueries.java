@@ -13,6 +13,7 @@ import io.spillway.cluster.api.event.NotificationRule;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.BatchReads;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.FileOperations;
@@ -181,6 +182,12 @@ public abstract sealed class BucketQueries extends RootQueries permits Directory
     @Override
     public VersionPage list(ContainerRef container, ListRequest request) throws ObjectStoreException {
         return router.read(container, reads -> reads.list(request));
+    }
+
+    @Override
+    public List<BatchReads.KeyAndSize> listSizes(ContainerRef container, String prefix, String after)
+            throws ObjectStoreException {
+        return router.read(container, reads -> reads.sizes(prefix, after));
     }
 
     @Override

@@ -121,6 +121,23 @@ class BatchCommandsTest {
     }
 
     @Test
+    void anImportedPackReplacesTheExpectedObjectAndLeavesItsOldBytesToTheCollector() {
+        bucket.level = FormatLevel.V27;
+        List<CommitObject> old = bucket.objects("a", 2);
+        bucket.apply(bucket.pack(old, "first"));
+
+        var pack = bucket.pack(bucket.objects("a", 3), "second",
+                new WriteCondition.IfVersion(old.getFirst().version()));
+
+        assertThat(pack.minimumLevel()).isEqualTo(FormatLevel.V27);
+        assertThat(((Outcome.Each) bucket.apply(pack)).outcomes()).hasExactlyElementsOfTypes(Outcome.Written.class,
+                Outcome.Refused.class, Outcome.Refused.class);
+        assertThat(texts(bucket, "SELECT versions||' '||live||' '||filled FROM pack ORDER BY id"))
+                .containsExactly("1 100 200", "1 100 300");
+        assertThat(rows(bucket, "version")).hasSize(2);
+    }
+
+    @Test
     void aPackThatTheCollectorMayHaveDeletedImportsNothing() {
         var pack = bucket.pack(bucket.objects("a", 2), "pack");
         bucket.time = NOW.plusSeconds(61);

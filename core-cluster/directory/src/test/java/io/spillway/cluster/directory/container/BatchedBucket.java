@@ -18,6 +18,7 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Generation;
@@ -115,13 +116,17 @@ final class BatchedBucket implements AutoCloseable {
 
     /** Announces a pack with these objects, and returns the command that imports it. */
     ObjectCommand.ImportPack pack(List<CommitObject> objects, String pack) {
+        return pack(objects, pack, WriteCondition.IF_ABSENT);
+    }
+
+    ObjectCommand.ImportPack pack(List<CommitObject> objects, String pack, WriteCondition condition) {
         var receipt = new DirectPack.Receipt(expect(pack), remote(pack), EVIDENCE, objects.size(), NOW,
                 new Cause.ByRequest("test", NOW), "COLD");
         return new ObjectCommand.ImportPack(REF, receipt, (long) objects.size() * SIZE,
                 IntStream.range(0, objects.size())
                         .mapToObj(i -> new ObjectCommand.PackedObject(objects.get(i).version(), objects.get(i).head(),
                                 objects.get(i).metachunks().getFirst().blocks(), new PackEntry((long) i * SIZE, SIZE),
-                                Instant.EPOCH, Optional.of(NOW)))
+                                Instant.EPOCH, Optional.of(NOW), condition))
                         .toList(),
                 Writes.GRACES);
     }

@@ -220,7 +220,7 @@ class FlippedBitsTest {
         return new ObjectVersion(new ObjectHead(head.key(), head.size(), head.etag(), head.attributes(), Tags.NONE,
                 head.checksums(), head.storagePolicy(), head.partSizes()), version.version(), version.publicId(),
                 version.modified(), version.storageClass(), version.digest(), version.metachunks(),
-                version.lastRead());
+                version.lastRead(), version.onlyTarget());
     }
 
     private int lists(ContainerFile file, String flip, List<String> wrong) {

@@ -104,6 +104,6 @@ final class PastListing {
                         state.edit().map(edit -> attributes.withVisible(edit.attributes())).orElse(attributes)),
                 now.version(), now.publicId(),
                 state.edit().map(edit -> Instant.ofEpochMilli(edit.modified())).orElse(now.modified()),
-                now.storageClass(), now.digest(), now.metachunks(), now.lastRead());
+                now.storageClass(), now.digest(), now.metachunks(), now.lastRead(), now.onlyTarget());
     }
 }

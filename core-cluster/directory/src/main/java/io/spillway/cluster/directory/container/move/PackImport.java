@@ -3,8 +3,8 @@ package io.spillway.cluster.directory.container.move;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.change.ChangeLog.Change;
@@ -45,15 +45,16 @@ public final class PackImport {
             return new Outcome.Refused(new Refusal.ConditionFailed());
         }
         List<ObjectKey> keys = command.objects().stream().map(object -> object.head().key()).toList();
-        Set<ObjectKey> existing = VersionTable.findRows(tx.file(), keys).stream().map(VersionRow::key)
-                .collect(Collectors.toSet());
-        VersionTable.verifyAbsent(tx.file(), keys.stream().filter(key -> !existing.contains(key)).toList());
+        Map<ObjectKey, VersionRow> existing = VersionTable.findRows(tx.file(), keys).stream()
+                .collect(Collectors.toMap(VersionRow::key, row -> row));
+        VersionTable.verifyAbsent(tx.file(), keys.stream().filter(key -> !existing.containsKey(key)).toList());
         List<Outcome> outcomes = new ArrayList<>();
         try (var intents = new IntentTable.Writer(tx)) {
             for (ObjectCommand.PackedObject object : command.objects()) {
-                outcomes.add(existing.contains(object.head().key())
-                        ? new Outcome.Refused(new Refusal.ConditionFailed())
-                        : insertObject(tx.withImportTime(object.modified()), command, pack, object, intents));
+                Optional<VersionRow> former = Optional.ofNullable(existing.get(object.head().key()));
+                outcomes.add(ObjectCommands.isConditionMet(object.condition(), former)
+                        ? insertObject(tx.withImportTime(object.modified()), command, pack, object, former, intents)
+                        : new Outcome.Refused(new Refusal.ConditionFailed()));
             }
         }
         pack.store(receipt.evidence(), receipt.entryCount(), command.filled(), receipt.compactionDue());
@@ -101,16 +102,16 @@ public final class PackImport {
     }
 
     private static Outcome insertObject(Transaction tx, ObjectCommand.ImportPack command, PackCommit pack,
-            ObjectCommand.PackedObject object, IntentTable.Writer intents) {
+            ObjectCommand.PackedObject object, Optional<VersionRow> former, IntentTable.Writer intents) {
         byte[] id = Ids.toBytes(object.version());
         byte[] blocks = object.blocks().bytes();
         new MetachunkTable.MetachunkRow(id, 0, 0, object.head().storedSize(), new byte[0], null,
                 new MetachunkTable.PackLocation(pack.id(), object.entry()), blocks, null, null).insert(tx);
         pack.addVersion(object.entry());
-        NoncurrentTable.supersede(tx, object.head().key(), Optional.empty(), command.graces());
+        NoncurrentTable.supersede(tx, object.head().key(), former, command.graces());
         VersionRow row = VersionTable.insert(tx, id, object.head(), ObjectCommands.digestOfBlocks(List.of(blocks)), 1,
                 object.lastRead(), Optional.of(movementOf(command.pack())));
-        tx.recordChange(Change.Kind.PUT, row);
+        tx.recordChange(Change.Kind.PUT, row, former);
         return recordMove(tx, command.container(), command.pack(), row, intents);
     }
 

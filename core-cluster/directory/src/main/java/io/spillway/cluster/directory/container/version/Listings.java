@@ -12,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.BatchReads;
 import io.spillway.cluster.api.object.FileOperations;
 import io.spillway.cluster.api.object.FileOperations.Details;
 import io.spillway.cluster.api.object.MultipartUploads.Parties;
@@ -27,11 +28,23 @@ import io.spillway.cluster.directory.ContainerRows.VersionPage;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.container.Header;
 import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.KeyRange;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /** Pages of current versions, of all versions, and of open uploads. */
 public final class Listings {
+    private static final int SIZES_PER_PAGE = 2000;
+
     private Listings() {}
+
+    public static List<BatchReads.KeyAndSize> listSizes(Database file, String prefix, String after) {
+        byte[] first = Ids.utf8(prefix);
+        byte[] next = Ids.successor(Ids.utf8(after));
+        return file.queryAll("SELECT key, size FROM version WHERE key>=? AND key<? ORDER BY key LIMIT ?",
+                row -> new BatchReads.KeyAndSize(row.text(1), row.number(2)),
+                after.isEmpty() || Arrays.compareUnsigned(next, first) < 0 ? first : next,
+                Ids.prefixEnd(first).orElseGet(KeyRange::afterAllKeys), SIZES_PER_PAGE);
+    }
 
     public static VersionPage listVersionPage(Database file, ListRequest request) {
         DelimitedScan<ObjectVersion> scan = new DelimitedScan<>(new Versions(file), version -> version.key().utf8(),

@@ -14,6 +14,7 @@ import io.spillway.cluster.api.digest.Digests;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.ImportedAttributes;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
@@ -292,6 +293,17 @@ public final class ObjectCommands {
         }
         VersionTable.editAttributes(tx, row.get(), attributes -> attributes.withSystem(Acl.NAME, command.acl()));
         tx.recordChange(Change.Kind.ACL, row.get());
+        return new Outcome.Done();
+    }
+
+    /** It is logged like an ACL, so that a second site gets the attribute, and clients get no event. */
+    public static Outcome noteChangeTime(Transaction tx, ObjectCommand.NoteChangeTime command) {
+        VersionTable.findRow(tx.file(), command.key(), command.version()).filter(row -> !row.isMarker())
+                .ifPresent(row -> {
+                    VersionTable.editAttributes(tx, row, attributes -> attributes
+                            .withSystem(ImportedAttributes.CHANGE_TIME, Optional.of(command.time())));
+                    tx.recordChange(Change.Kind.ACL, row);
+                });
         return new Outcome.Done();
     }
 

@@ -121,7 +121,9 @@ public final class VersionTable {
                 versionRow.modified(),
                 versionRow.value().storageClass() == null ? ObjectStat.STANDARD : versionRow.value().storageClass(),
                 versionRow.digest(),
-                versionRow.value().metachunks(), Optional.ofNullable(versionRow.lastRead()).map(Instant::ofEpochMilli));
+                versionRow.value().metachunks(), Optional.ofNullable(versionRow.lastRead()).map(Instant::ofEpochMilli),
+                Optional.ofNullable(versionRow.value().target())
+                        .filter(_ -> versionRow.value().placement() == Placement.REMOTE));
     }
 
     /** Returns a random sample of current versions by creation time, or all of them if there are few. */

@@ -115,6 +115,7 @@ public final class DirectoryDiskSpace {
                 true;
             // spotless:on
             case ObjectCommand.ImportObjects _,ObjectCommand.ImportPack _,ObjectCommand.ImportRemote _ -> true;
+            case ObjectCommand.NoteChangeTime _ -> true;
             case UpkeepCommand.FillTotals _ -> true;
             case TieringCommand.CommitRecalls commit -> commit.versions().stream()
                     .anyMatch(version -> version.metachunk().location() instanceof Location.Inline);
