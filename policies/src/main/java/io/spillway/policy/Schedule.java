@@ -6,6 +6,7 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.zone.ZoneOffsetTransition;
 import java.util.stream.Stream;
 
@@ -55,8 +56,13 @@ public sealed interface Schedule {
 
         @Override
         public String toString() {
-            return "at " + at + " " + zone + ", " + days;
+            return "at " + at + " " + nameOf(zone) + ", " + days;
         }
+    }
+
+    /** Names a zone for display. Java's own name for the offset of UTC is "Z". */
+    static String nameOf(ZoneId zone) {
+        return (zone instanceof ZoneOffset offset ? ZoneId.ofOffset("UTC", offset) : zone).getId();
     }
 
     /**

@@ -43,6 +43,6 @@ public record Window(Weekdays days, LocalTime from, LocalTime to, ZoneId zone) {
 
     @Override
     public String toString() {
-        return equals(ALWAYS) ? "always" : from + " to " + to + " " + zone + ", " + days;
+        return equals(ALWAYS) ? "always" : from + " to " + to + " " + Schedule.nameOf(zone) + ", " + days;
     }
 }

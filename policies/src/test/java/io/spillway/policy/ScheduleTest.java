@@ -45,6 +45,15 @@ class ScheduleTest {
         assertThat(schedule.next(after)).isEqualTo(next);
     }
 
+    @ParameterizedTest
+    @CsvSource({"Z, UTC", "+02:00, UTC+02:00", "Europe/Paris, Europe/Paris"})
+    void schedulesAndWindowsNameTheirZone(ZoneId zone, String name) {
+        assertThat(new Schedule.Daily(LocalTime.MIDNIGHT, Weekdays.ALL, zone).toString())
+                .startsWith("at 00:00 " + name + ",");
+        assertThat(new Window(Weekdays.ALL, LocalTime.MIDNIGHT, LocalTime.NOON, zone).toString())
+                .startsWith("00:00 to 12:00 " + name + ",");
+    }
+
     @Test
     void everyDayOfAYearHasOneRunWhereverTheClockIsSet() {
         // Havana goes from 00:00 to 01:00 and back from 01:00 to 00:00; Lord Howe moves by half an hour; Apia left a day out.
