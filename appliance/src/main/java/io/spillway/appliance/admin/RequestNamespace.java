@@ -9,6 +9,7 @@ import io.micronaut.http.annotation.RequestFilter;
 import io.micronaut.http.annotation.ServerFilter;
 import io.micronaut.http.context.ServerRequestContext;
 import io.spillway.admin.ErrorAnswer;
+import io.spillway.admin.call.PolicyCalls;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
@@ -91,6 +92,9 @@ public final class RequestNamespace implements Ordered {
      * namespaces.
      */
     public static String qualifyPolicy(String name) {
+        if (name.startsWith(PolicyCalls.NAME_PREFIX)) {
+            return qualify(name.substring(PolicyCalls.NAME_PREFIX.length()));
+        }
         if (BucketLifecycles.isLifecyclePolicy(name)) {
             return BucketLifecycles.NAME + ":" + qualify(name.substring(name.indexOf(':') + 1));
         }

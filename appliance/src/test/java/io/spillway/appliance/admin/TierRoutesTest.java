@@ -34,6 +34,7 @@ import io.spillway.admin.LostAnswer;
 import io.spillway.admin.OneOffRunAnswer;
 import io.spillway.admin.PlanAnswer;
 import io.spillway.admin.PlanAnswer.ObjectEffect;
+import io.spillway.admin.PolicyAnswer;
 import io.spillway.admin.ProbeAnswer;
 import io.spillway.admin.PromiseAnswer;
 import io.spillway.admin.RecallAnswer;
@@ -67,6 +68,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -131,6 +134,19 @@ class TierRoutesTest {
                     HttpResponse.BodyHandlers.ofString()).body())
                     .containsPattern("spillway_policies_paused 2(\\.0)?\n");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lifecycles", "words"})
+    void aPolicyWithTheNameOfAnotherResourceIsShownAndPausedAlone(String name) throws Exception {
+        addCold();
+        apply(plan(Map.of("text", POLICY.replace("policy: archive", "policy: " + name))));
+
+        client.execute(PolicyCalls.pause(name));
+
+        assertThat(status().paused()).extracting(StatusAnswer.Paused::what).containsExactly("policy " + name);
+        assertThat(client.call(PolicyCalls.show(name)).state()).isEqualTo(PolicyAnswer.State.PAUSED);
+        assertThat(client.call(PolicyCalls.resume(name)).state()).isEqualTo(PolicyAnswer.State.IN_FORCE);
     }
 
     @Test

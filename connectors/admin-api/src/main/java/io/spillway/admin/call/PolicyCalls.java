@@ -2,6 +2,7 @@ package io.spillway.admin.call;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 import io.spillway.admin.BillAnswer;
 import io.spillway.admin.Call;
@@ -18,7 +19,16 @@ import io.spillway.admin.SuggestionAnswer;
 
 /** The calls for policies, their plans, runs and cost simulations. */
 public final class PolicyCalls {
+    /** A path may put this before a policy's name, to tell it from another resource under /v1/policies. */
+    public static final String NAME_PREFIX = "policy:";
+    private static final Set<String> OTHER_RESOURCES = Set.of("lifecycles", "words");
+
     private PolicyCalls() {}
+
+    /** Other names go without the prefix, so that a node of an earlier release understands them. */
+    private static String inPath(String policy) {
+        return OTHER_RESOURCES.contains(policy) ? NAME_PREFIX + policy : policy;
+    }
 
     public static Call<PolicyAnswer[]> list() {
         return Call.get(PolicyAnswer[].class, "/v1/policies");
@@ -74,43 +84,43 @@ public final class PolicyCalls {
     }
 
     public static Call<PolicyAnswer> show(String policy) {
-        return Call.get(PolicyAnswer.class, "/v1/policies/%s", policy);
+        return Call.get(PolicyAnswer.class, "/v1/policies/%s", inPath(policy));
     }
 
     public static Call<PolicyAnswer.Version[]> versions(String policy) {
-        return Call.get(PolicyAnswer.Version[].class, "/v1/policies/%s/versions", policy);
+        return Call.get(PolicyAnswer.Version[].class, "/v1/policies/%s/versions", inPath(policy));
     }
 
     public static Call<PolicyAnswer> pause(String policy) {
-        return Call.post(PolicyAnswer.class, "/v1/policies/%s/pause", policy);
+        return Call.post(PolicyAnswer.class, "/v1/policies/%s/pause", inPath(policy));
     }
 
     public static Call<PolicyAnswer> resume(String policy) {
-        return Call.post(PolicyAnswer.class, "/v1/policies/%s/resume", policy);
+        return Call.post(PolicyAnswer.class, "/v1/policies/%s/resume", inPath(policy));
     }
 
     public static Call<RunAnswer[]> runs(String policy) {
-        return Call.get(RunAnswer[].class, "/v1/policies/%s/runs", policy);
+        return Call.get(RunAnswer[].class, "/v1/policies/%s/runs", inPath(policy));
     }
 
     public static Call<AskedAnswer> startRun(String policy, String at) {
-        return Call.post(AskedAnswer.class, "/v1/policies/%s/runs", policy).with(Map.of("at", at));
+        return Call.post(AskedAnswer.class, "/v1/policies/%s/runs", inPath(policy)).with(Map.of("at", at));
     }
 
     public static Call<AskedAnswer> startRun(String policy, Map<String, ?> fields) {
-        return Call.post(AskedAnswer.class, "/v1/policies/%s/runs", policy).with(fields);
+        return Call.post(AskedAnswer.class, "/v1/policies/%s/runs", inPath(policy)).with(fields);
     }
 
     public static Call<AskedAnswer> startRun(String policy) {
-        return Call.post(AskedAnswer.class, "/v1/policies/%s/runs", policy);
+        return Call.post(AskedAnswer.class, "/v1/policies/%s/runs", inPath(policy));
     }
 
     public static Call<RunAnswer> run(String policy, long run) {
-        return Call.get(RunAnswer.class, "/v1/policies/%s/runs/%s", policy, run);
+        return Call.get(RunAnswer.class, "/v1/policies/%s/runs/%s", inPath(policy), run);
     }
 
     public static Call<RunAnswer> settle(String policy, long run, int seconds) {
-        return Call.post(RunAnswer.class, "/v1/policies/%s/runs/%s/settle", policy, run)
+        return Call.post(RunAnswer.class, "/v1/policies/%s/runs/%s/settle", inPath(policy), run)
                 .with(Map.of("seconds", seconds));
     }
 

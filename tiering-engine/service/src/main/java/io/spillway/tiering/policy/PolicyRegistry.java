@@ -54,8 +54,6 @@ import io.spillway.tiering.targets.TargetRequest;
 
 /** The policies of the namespace, compiled. */
 public final class PolicyRegistry implements PolicyVersions {
-    /** A GET of /v1/policies/NAME means something else for these. */
-    private static final Set<String> RESERVED_NAMES = Set.of("lifecycles", "words");
     private final PolicyRecords records;
     private final TargetRecords targets;
     private final PriceCatalog prices;
@@ -328,11 +326,6 @@ public final class PolicyRegistry implements PolicyVersions {
         if (NamespaceName.local(policy.name()).equals(BucketLifecycles.NAME)) {
             return Optional.of("policy " + BucketLifecycles.NAME
                     + " would have the name of what S3 clients set for their buckets; choose another name");
-        }
-        if (RESERVED_NAMES.contains(NamespaceName.local(policy.name()))
-                && records.list().stream().noneMatch(known -> known.policy().equals(policy.name()))) {
-            return Optional.of("the name " + NamespaceName.local(policy.name())
-                    + " is reserved by the admin API; choose another name for the policy");
         }
         for (PolicyRecord other : records.list()) {
             Optional<Scope.Overlap> meet = other.policy().equals(policy.name()) || yielding.contains(other.policy())
