@@ -160,6 +160,8 @@ public class TargetController {
                     + " spillway site remove");
         }
         List<TargetDescription> detached = forks.detach(RequestNamespace.current());
+        // Only a backup would clear this alarm, and a detached target gets none.
+        detached.forEach(target -> engine.alarmBook().clear(AlarmKind.BACKUPS_OUTDATED.of(target.record().name())));
         engine.checkTargets();
         return detached.stream().map(this::toAnswer).toList();
     }
