@@ -1,6 +1,7 @@
 @import gg.jte.Content
 @import io.spillway.dashboard.Assets
 @import io.spillway.dashboard.Visit
+@import java.time.ZoneId
 @param Visit visit
 @param String title
 @param String command
@@ -13,7 +14,7 @@
 <script src="${Assets.path("htmx.js")}" defer></script>
 <script src="${Assets.path("pages.js")}" defer></script>
 </head>
-<body hx-inherit="hx-headers" hx-headers='{"X-Spillway-Proof":"${visit.proof()}","X-Spillway-Namespace":"${visit.namespace().value()}"}'>
+<body data-zone="${ZoneId.systemDefault().getId()}" hx-inherit="hx-headers" hx-headers='{"X-Spillway-Proof":"${visit.proof()}","X-Spillway-Namespace":"${visit.namespace().value()}"}'>
 <a class="skip" href="#main">Skip to content</a>
 <div class="frame">
 <header><div class="sidebar">

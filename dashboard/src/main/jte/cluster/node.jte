@@ -1,4 +1,5 @@
 @import io.spillway.admin.ServicesAnswer.NodeService
+@import io.spillway.admin.ServicesAnswer.ServiceMark
 @import io.spillway.dashboard.cluster.NodePages.Nodes
 @import io.spillway.dashboard.Visit
 @import io.spillway.dashboard.Words
@@ -27,7 +28,8 @@
 @else
 <button class="quiet" hx-post="/nodes/${disk.volume()}/draining" hx-confirm="Drain ${disk.folder()}? It gets no new data, and its chunks move to other disks. ${nodes.services().describeWritesWithout(disk.volume())} You can undo this.">Drain disk</button>
 @endif
-@if(disk.reading() == 0 && disk.mark() != io.spillway.admin.ServicesAnswer.ServiceMark.LOST)
+<%-- The lock of a node also sets the scores of its intact disks to 0. --%>
+@if(disk.reading() == 0 && disk.mark() != ServiceMark.LOST && !(node.mark() == ServiceMark.LOCKED && nodes.isOnline(node)))
 <button class="quiet danger" hx-post="/nodes/${disk.volume()}/lost" hx-confirm="Declare ${disk.folder()} lost? Its chunks are rebuilt on other disks. Data stored only on it is lost.">Declare lost</button>
 @endif
 </div>

@@ -1,8 +1,7 @@
 @import io.spillway.dashboard.Assets
 @import io.spillway.dashboard.TimeChart
-@import java.time.ZoneId
 @param TimeChart chart
-<section class="chart" data-library="${Assets.path("uplot.js")}" data-zone="${ZoneId.systemDefault().getId()}" data-unit="${chart.unit()}" data-step="${chart.history().stepSeconds()}" data-times="${chart.times()}">
+<section class="chart" data-library="${Assets.path("uplot.js")}" data-unit="${chart.unit()}" data-step="${chart.history().stepSeconds()}" data-times="${chart.times()}">
 <div class="title"><h2>${chart.title()}</h2><p></p></div>
 <div class="canvas">No samples yet</div>
 <ul class="legend">

@@ -90,7 +90,8 @@ public class Assets {
             case "style.css" ->
                 readWebjarFile("uplot", "uPlot.min.css") + readSources(".css").collect(Collectors.joining("\n"));
             // A block gives each file its own names.
-            case "pages.js" -> readSources(".js").collect(Collectors.joining("}\n{\n", "'use strict';\n{\n", "}\n"));
+            case "pages.js" -> "'use strict';\n" + readResource("common.js")
+                    + readSources(".js").collect(Collectors.joining("}\n{\n", "{\n", "}\n"));
             default -> readResource(file);
         };
         return text.getBytes(StandardCharsets.UTF_8);

@@ -2,10 +2,10 @@ package io.spillway.dashboard;
 
 import java.math.BigDecimal;
 import java.math.RoundingMode;
-import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.policy.DurationText;
@@ -18,7 +18,9 @@ final class Quantities {
     /** A comma only groups thousands, so that 1,5 is never read as 15. */
     private static final Pattern NUMBER = Pattern
             .compile("((?:[1-9]\\d{0,2}(?:,\\d{3}){1,5}|\\d{1,18})(?:\\.\\d{1,9})?) ?([A-Za-z]*)");
-    private static final Pattern DURATION_PART = Pattern.compile("(\\d{1,9}) ?(second|minute|hour|day|year)s? ?");
+    /** A single letter must be lower case, because 6M may mean months. */
+    private static final Pattern DURATION_PART = Pattern.compile(
+            "\\G([1-9]\\d{0,2}(?:,\\d{3}){1,2}|\\d{1,9}) ?((?i:(?:second|minute|min|hour|day|year)s?)|[smhdy]) ?");
 
     private Quantities() {}
 
@@ -48,7 +50,7 @@ final class Quantities {
     }
 
     private static String count(String typed) {
-        Matcher number = NUMBER.matcher(typed.replaceFirst(" (object|bucket|upload)s?$", ""));
+        Matcher number = NUMBER.matcher(typed.toLowerCase(Locale.ROOT).replaceFirst(" (object|bucket|upload)s?$", ""));
         if (number.matches() && number.group(2).equals("million")) {
             return multiply(number, 1_000_000);
         }
@@ -68,9 +70,14 @@ final class Quantities {
             return typed;
         }
         long seconds = DURATION_PART.matcher(typed).results()
-                .mapToLong(part -> Long.parseLong(part.group(1))
-                        * DurationText.parse("1" + part.group(2).charAt(0)).orElseThrow().toSeconds())
-                .sum();
-        return seconds % 60 == 0 ? Duration.ofSeconds(seconds).toMinutes() + "m" : seconds + "s";
+                .mapToLong(part -> Long.parseLong(part.group(1).replace(",", "")) * secondsOf(part.group(2))).sum();
+        // The audit log shows this text, so it has the largest unit that is exact.
+        String unit = Stream.of("d", "h", "m").filter(each -> seconds > 0 && seconds % secondsOf(each) == 0)
+                .findFirst().orElse("s");
+        return seconds / secondsOf(unit) + unit;
+    }
+
+    private static long secondsOf(String unit) {
+        return DurationText.parse("1" + Character.toLowerCase(unit.charAt(0))).orElseThrow().toSeconds();
     }
 }

@@ -8,9 +8,9 @@ import java.util.stream.Collectors;
 
 /** Rewords the API's advice about command-line options for the dashboard's forms. Whole commands stay as they are. */
 public final class Remedies {
-    private static final List<Wording> WORDINGS = List.of(
+    static final List<Wording> WORDINGS = List.of(
             new Wording("add it with --allow-private", "add it with \"Allow a private or loopback address\" selected"),
-            new Wording("with (--target \\S+ )+or permanently with: spillway target prices set",
+            new Wording("(?<=give them )with .+, or permanently with: spillway target prices set",
                     "under \"Enter prices\""),
             new Wording("add --ca FILE to target add", "enter its certificate under \"Proxy and private CA\""),
             new Wording("pass its receipt with --rehearsal", "enter its receipt"),
@@ -27,14 +27,16 @@ public final class Remedies {
             new Wording("repeat the command with", "repeat it with"),
             new Wording("add --force", "select the check box"),
             new Wording("--force (gives|skips)", "the check box $1"),
-            new Wording("^--(strict|unordered) (?=\")|; for several, give --\\S+ several times", ""),
+            new Wording(
+                    "(?<!\\S)\\S+ (\"[^\"]*\" is not a bucket pattern; [^;]+); for several, give \\S+ several times",
+                    "$1"),
             new Wording("name one as BUCKET/KEY", "enter its key"),
             new Wording("--credentials FILE", "credentials"),
             new Wording("--include-snapshots copies them", "only the command line can copy them"),
             new Wording("--elsewhere puts them here", "only the command line can put them here"));
 
     /** The controls that stand for options. */
-    private static final Map<String, String> CONTROLS = """
+    static final Map<String, String> CONTROLS = """
             account = Account
             all = Also return missing files
             all-folders = Keep attributes of all folders
@@ -69,7 +71,7 @@ public final class Remedies {
     private static final Pattern OPTION = Pattern
             .compile("\\b(?:spillway|az|aws) [a-z][^;\\n]*|\"[^\"]*\"|(?<![^ (])--([a-z-]+)(?![^ ,;:.)])");
 
-    private record Wording(Pattern option, String field) {
+    record Wording(Pattern option, String field) {
         Wording(String option, String field) {
             this(Pattern.compile(option), field);
         }

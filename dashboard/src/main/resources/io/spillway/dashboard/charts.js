@@ -36,7 +36,7 @@ const columns = (chart, lines) => {
 };
 
 const draw = chart => {
-  const { unit, zone, step } = chart.dataset;
+  const { unit, step } = chart.dataset;
   const canvas = chart.querySelector('.canvas');
   const lines = [...chart.querySelectorAll('li')];
   lines.forEach(line => { line.querySelector('i').style.color = `var(--${line.dataset.colour})`; });
@@ -47,10 +47,11 @@ const draw = chart => {
   }
   const day = { day: 'numeric', month: 'short' };
   const clock = { hour: '2-digit', minute: '2-digit' };
-  const timeZone = step >= 86400 ? 'UTC' : zone.replace(/^(GMT|UTC)(?=[+-])/, '');
+  const timeZone = step >= 86400 ? 'UTC' : applianceZone;
   const when = (time, parts) => new Date(time * 1000).toLocaleString('en-GB', { timeZone, ...parts });
   const show = index => {
-    chart.querySelector('.title p').textContent = when(data[0][index], step < 60 ? { timeStyle: 'medium' } : step < 86400 ? { ...day, ...clock } : day);
+    const parts = step < 60 ? { ...clock, second: '2-digit' } : step < 86400 ? { ...day, ...clock } : day;
+    chart.querySelector('.title p').textContent = when(data[0][index], { ...parts, timeZoneName: 'short' });
     lines.forEach((line, i) => { line.querySelector('b').textContent = format(data[i + 1][index], unit); });
   };
   const peaks = data.slice(1).map(values => Math.max(0, ...values));

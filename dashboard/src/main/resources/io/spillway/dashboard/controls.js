@@ -94,7 +94,7 @@ on('beforeOnLoad', event => {
   if (version && confirm(`${message} Replace it?`)) {
     confirmations.set(elt, version);
     setTimeout(repeats.get(elt));
-  } else if (!requestConfig.path.includes('?refresh')) {
+  } else if (!isRefresh(event)) {
     showFailure(elt, heading, message, isPressed(requestConfig.triggeringEvent));
     htmx.trigger(elt, 'refused', { status: xhr.status, message, declined: Boolean(version) });
   }
@@ -122,10 +122,11 @@ document.addEventListener('submit', async event => {
   }
 });
 
-on('sendError', ({ detail: { elt, requestConfig } }) => {
+on('sendError', event => {
+  const { elt, requestConfig } = event.detail;
   if (isPressed(requestConfig.triggeringEvent)) {
     showFailure(elt, 'No answer.', 'The connection to the appliance failed. Check whether this took effect before you try again.', true);
-  } else if (!requestConfig.path.includes('?refresh')) {
+  } else if (!isRefresh(event)) {
     showFailure(elt, 'No answer.', 'The connection to the appliance failed. The page keeps trying.', false);
     if (!elt.matches('[hx-trigger*=every]')) {
       setTimeout(repeats.get(elt), RETRY_MILLIS);

@@ -18,6 +18,12 @@ const storage = action => {
 const save = area => storage(store => store.setItem(keyOf(area), JSON.stringify({ text: area.value, seen: area.form.elements.seen?.value })));
 const forget = area => storage(store => store.removeItem(keyOf(area)));
 
+const createNotice = (text, label, onclick) => {
+  const notice = Object.assign(document.createElement('p'), { className: 'notice', textContent: `${text} ` });
+  notice.append(Object.assign(document.createElement('button'), { type: 'button', className: 'quiet', textContent: label, onclick }));
+  return notice;
+};
+
 const restore = area => {
   const draft = JSON.parse(storage(store => store.getItem(keyOf(area))));
   if (!draft || draft.text === area.value) {
@@ -28,17 +34,15 @@ const restore = area => {
   if (area.form.elements.seen) {
     area.form.elements.seen.value = draft.seen;
   }
-  const notice = Object.assign(document.createElement('p'), { className: 'notice', textContent: 'This is your unsaved draft. ' });
-  notice.append(Object.assign(document.createElement('button'), {
-    type: 'button',
-    className: 'quiet',
-    textContent: 'Discard the draft',
-    onclick: () => {
-      forget(area);
-      location.reload();
-    },
+  area.form.before(createNotice('This is your unsaved draft.', 'Discard the draft', () => {
+    forget(area);
+    location.reload();
   }));
-  area.form.before(notice);
+  // The dialog stays closed, because each action on the page loads the page again.
+  const dialog = area.closest('dialog');
+  if (dialog) {
+    document.getElementById('main').prepend(createNotice(`You have an unsaved draft under "${dialog.ariaLabel}".`, 'Open the draft', () => dialog.showModal()));
+  }
   area.closest('details')?.setAttribute('open', '');
 };
 

@@ -1,14 +1,13 @@
 // Keeps open pages true. #now refreshes itself, and a main element with data-live is replaced whenever it has changed.
 const REFRESH_MILLIS = 5000;
 const main = document.getElementById('main');
-const refreshes = event => event.detail.requestConfig?.path.includes('?refresh');
 let served = main.innerHTML;
 let edited = false;
 main.addEventListener('input', ({ target }) => { edited ||= Boolean(target.form); });
 
 // A page refreshes itself only while somebody can see it, and not under the hands of one who types.
 document.body.addEventListener('htmx:beforeRequest', event => {
-  if (refreshes(event) && (document.hidden || document.querySelector('.canvas:hover')
+  if (isRefresh(event) && (document.hidden || document.querySelector('.canvas:hover')
     || document.activeElement?.matches('#now :focus-visible:not(button, a), :is(.tools, details[open], dialog) *'))) {
     event.preventDefault();
   }
@@ -17,7 +16,7 @@ document.body.addEventListener('htmx:beforeRequest', event => {
 // A refresh must not close a dialog, or take a control away before its answer has come.
 document.body.addEventListener('htmx:beforeSwap', event => {
   const { target, serverResponse } = event.detail;
-  if (!refreshes(event)) {
+  if (!isRefresh(event)) {
     return;
   }
   if (target.querySelector('dialog[open], :is(button, form).htmx-request')) {
@@ -33,6 +32,25 @@ document.body.addEventListener('htmx:beforeSwap', event => {
     } else {
       served = current;
     }
+  }
+});
+
+// A control is known by what it does, so that the focus never passes to the same button of another row.
+const purposeOf = control => JSON.stringify([
+  control.tagName,
+  control.getAttribute('href') ?? control.textContent.replace(/\d/g, ''),
+  ...[control, control.form, ...control.form?.querySelectorAll('[type=hidden]') ?? []].flatMap(
+    part => ['hx-post', 'hx-get', 'data-dialog', 'name', 'value'].map(name => part?.getAttribute(name))),
+]);
+const findControls = purpose => [...main.querySelectorAll('a, button, summary, input, [tabindex]')].filter(one => purposeOf(one) === purpose);
+
+// htmx itself keeps the focus only for elements with an id. A table gets its buttons only when the swap settles.
+document.body.addEventListener('htmx:beforeSwap', event => {
+  if (isRefresh(event) && !event.defaultPrevented && main.contains(document.activeElement)) {
+    const purpose = purposeOf(document.activeElement);
+    const position = findControls(purpose).indexOf(document.activeElement);
+    const restore = () => document.activeElement === document.body && findControls(purpose)[position]?.focus({ preventScroll: true });
+    ['htmx:afterSwap', 'htmx:afterSettle'].forEach(name => document.body.addEventListener(name, restore, { once: true }));
   }
 });
 
@@ -73,14 +91,14 @@ listen();
 const silent = document.getElementById('silent');
 const showSilence = isSilent => {
   if (isSilent && !document.body.matches('.silent')) {
-    const since = new Date().toLocaleTimeString('en-GB', { hour: '2-digit', minute: '2-digit', timeZoneName: 'short' });
+    const since = new Date().toLocaleTimeString('en-GB', { timeZone: applianceZone, hour: '2-digit', minute: '2-digit', timeZoneName: 'short' });
     silent.textContent = `No answer since ${since}. The figures below are out of date.`;
   }
   silent.hidden = !isSilent;
   document.body.classList.toggle('silent', isSilent);
 };
-document.body.addEventListener('htmx:sendError', event => refreshes(event) && showSilence(true));
-document.body.addEventListener('htmx:beforeOnLoad', event => refreshes(event) && showSilence(event.detail.xhr.status >= 400));
+document.body.addEventListener('htmx:sendError', event => isRefresh(event) && showSilence(true));
+document.body.addEventListener('htmx:beforeOnLoad', event => isRefresh(event) && showSilence(event.detail.xhr.status >= 400));
 
 // A target's badge follows its probe. A pass restores the state that the page was loaded with.
 document.body.addEventListener('htmx:load', ({ target }) => {

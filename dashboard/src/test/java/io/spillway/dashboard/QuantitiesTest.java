@@ -18,6 +18,13 @@ class QuantitiesTest {
             rate    | none              | ''
             expires | never             | ''
             every   | 1 hour 30 minutes | 90m
+            every   | 7 Days            | 7d
+            expires | 1,000 days        | 1000d
+            expires | 1 day 12 hours    | 36h
+            idle    | 5 min             | 5m
+            idle    | 3 h               | 3h
+            idle    | 0 days            | 0s
+            objects | 2 Million         | 2000000
             grace   | 0                 | 0s
             """)
     void whatPagesPrintIsAccepted(String field, String typed, String sent) {
@@ -33,6 +40,10 @@ class QuantitiesTest {
             objects | 1.000
             rate    | 20Mb
             grace   | never
+            grace   | 6M
+            grace   | 5ms
+            grace   | 1,5 days
+            grace   | 1.5 days
             prefix  | none
             """)
     void ambiguousTextAndOtherFieldsStayAsTyped(String field, String typed) {
