@@ -6,6 +6,7 @@ window.crawler = (() => {
   const ages = new WeakMap();
   let round = 0;
   let chosen;
+  let aimed;
   let changed = false;
 
   const requestOf = control => control.getAttribute('hx-post') ?? control.getAttribute('hx-get');
@@ -36,13 +37,53 @@ window.crawler = (() => {
   document.addEventListener('htmx:afterRequest', ({ detail }) => loaded.add(detail.requestConfig?.elt ?? detail.elt));
   // A refresh would replace the chosen control between two steps.
   for (const name of ['htmx:beforeRequest', 'htmx:beforeSwap']) {
-    document.addEventListener(name, event => chosen && event.detail.requestConfig.path.includes('?refresh') && event.preventDefault());
+    document.addEventListener(name, event => chosen && isRefresh(event) && event.preventDefault());
   }
   new MutationObserver(() => { changed = true; }).observe(document, { subtree: true, childList: true, attributes: true });
   document.addEventListener('input', () => { changed = true; });
   document.addEventListener('focusin', ({ target }) => { changed ||= target.matches('textarea'); });
 
+  // The layout may shift between aiming and clicking. The click then goes to the element that was meant.
+  addEventListener('click', event => {
+    const meant = aimed;
+    aimed = undefined;
+    if (meant && !meant.contains(event.target)) {
+      event.preventDefault();
+      event.stopImmediatePropagation();
+      meant.click();
+    }
+  }, true);
+
+  const centerOf = element => {
+    const box = element.getBoundingClientRect();
+    return [box.left + box.width / 2, box.top + box.height / 2];
+  };
+  const isInView = element => element.contains(document.elementFromPoint(...centerOf(element)));
+
   return {
+    // Gives up after a second, because the caller has the deadline.
+    poll: async condition => {
+      for (let tries = 0; tries < 100; tries++) {
+        const value = condition();
+        if (value) {
+          return value;
+        }
+        await new Promise(resolve => setTimeout(resolve, 10));
+      }
+      return null;
+    },
+
+    aim: selector => {
+      const element = document.querySelector(selector);
+      if (element && !isInView(element)) {
+        element.scrollIntoView({ block: 'center', inline: 'center' });
+      }
+      aimed = element && !element.disabled && isInView(element) ? element : undefined;
+      return aimed && centerOf(aimed);
+    },
+
+    alerts: () => [...document.querySelectorAll('[role=alert]')].map(alert => alert.textContent),
+
     isAtRest: () => document.readyState === 'complete' && !document.querySelector('.htmx-request, .htmx-settling, .htmx-added')
       && [...document.querySelectorAll('[hx-trigger]')].every(part => !/\bload\b/.test(part.getAttribute('hx-trigger')) || loaded.has(part))
       && !/Planning|Surveying/.test(document.querySelector('#now .badge, #survey [role=status]')?.textContent)
@@ -108,9 +149,8 @@ window.crawler = (() => {
         return null;
       }
       const box = failure.getBoundingClientRect();
-      const isInView = failure.contains(document.elementFromPoint(box.left + box.width / 2, box.top + box.height / 2));
       const isBeside = failure.closest('dialog') || Math.abs(box.top - buttonOf(chosen).getBoundingClientRect().bottom) < 200;
-      return (isInView && isBeside ? '' : 'out of view: ') + failure.textContent;
+      return (isInView(failure) && isBeside ? '' : 'out of view: ') + failure.textContent;
     },
   };
 })();

@@ -2,11 +2,13 @@ package io.spillway.system.pages;
 
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -14,6 +16,7 @@ import java.util.regex.Pattern;
 
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.PlaywrightException;
 import com.microsoft.playwright.Response;
 import com.microsoft.playwright.TimeoutError;
 
@@ -129,12 +132,42 @@ final class Crawler {
             faults.add(path + " answers " + status + ": " + page.innerText("main, body > pre"));
         }
         awaitRest();
-        page.locator("[role=alert]").allTextContents().forEach(text -> judge(path, text));
+        ((List<?>) page.evaluate("crawler.alerts()")).forEach(text -> judge(path, text.toString()));
         return status == 200;
     }
 
     private void awaitRest() {
-        page.waitForFunction("() => crawler.isAtRest()");
+        await("crawler.isAtRest()");
+    }
+
+    /**
+     * Returns the expression's value once it is truthy. Playwright's own waits and clicks would compile a large script
+     * in each of some hundred documents, and wait for frames.
+     */
+    private Object await(String expression) {
+        List<Object> found = new ArrayList<>();
+        page.waitForCondition(() -> {
+            evaluateUnlessLeaving("window.crawler?.poll(() => " + expression + ")").ifPresent(found::add);
+            return !found.isEmpty();
+        });
+        return found.getFirst();
+    }
+
+    private Optional<Object> evaluateUnlessLeaving(String expression) {
+        try {
+            return Optional.ofNullable(page.evaluate(expression));
+        } catch (PlaywrightException e) {
+            if (String.valueOf(e.getMessage()).contains("context was destroyed")) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /** Clicks with the mouse, once the element is enabled, in view and uncovered. */
+    private void click(String selector) {
+        var point = (List<?>) await("crawler.aim('" + selector + "')");
+        page.mouse().click(((Number) point.getFirst()).doubleValue(), ((Number) point.getLast()).doubleValue());
     }
 
     /** Returns the names of the destructive controls that are left. */
@@ -179,7 +212,7 @@ final class Crawler {
                 // This role has no button that opens the dialog.
                 return false;
             }
-            page.locator(opener).first().click();
+            click(opener);
         }
         if (Boolean.TRUE.equals(control.get("hasFile"))) {
             page.setInputFiles("dialog[open] [type=file]", Path.of("../functions/examples/wasm/hello.wasm"));
@@ -193,7 +226,7 @@ final class Crawler {
             return pressScriptedButton();
         }
         page.context().setOffline(true);
-        page.click(CHOSEN);
+        click(CHOSEN);
         String cut = awaitFailure(name, input);
         page.context().setOffline(false);
         page.evaluate("crawler.closeOwnDialog()");
@@ -238,7 +271,7 @@ final class Crawler {
         return page.waitForResponse(response -> !response.url().contains("?refresh")
                 && (response.url().replaceFirst("\\?.*", "").equals(path)
                         || response.url().endsWith("/parts") && !response.ok())
-                && !response.headers().containsKey("x-spillway-overwrite"), () -> page.click(CHOSEN));
+                && !response.headers().containsKey("x-spillway-overwrite"), () -> click(CHOSEN));
     }
 
     private boolean finish(Response response) {
@@ -246,16 +279,14 @@ final class Crawler {
                 || response.headers().containsKey("hx-refresh")
                 || "priced".equals(response.headers().get("hx-trigger")) && !page.url().contains("/editor");
         if (leaves) {
-            page.waitForFunction("() => crawler.hasLeft()");
+            await("crawler.hasLeft()");
         }
         awaitRest();
         return leaves;
     }
 
     private String awaitFailure(String name, String input) {
-        String text = (String) page
-                .waitForFunction("() => !document.querySelector(':is(button, form).htmx-request') && crawler.failure()")
-                .jsonValue();
+        String text = (String) await("!document.querySelector(':is(button, form).htmx-request') && crawler.failure()");
         judge(name, text);
         if (!input.equals(page.evaluate("crawler.input()"))) {
             faults.add(name + " loses its input");
@@ -271,8 +302,8 @@ final class Crawler {
 
     private boolean submitQuery(String name, String input) {
         page.evaluate("document.body.dataset.before = 'yes'");
-        page.click(CHOSEN);
-        page.waitForFunction("() => crawler.hasLeft() || crawler.failure()");
+        click(CHOSEN);
+        await("crawler.hasLeft() || crawler.failure()");
         if (!Boolean.TRUE.equals(page.evaluate("crawler.hasLeft()"))) {
             refusals.put(name, awaitFailure(name, input));
             return false;
@@ -287,8 +318,9 @@ final class Crawler {
     /** A dead button changes nothing, and so runs into the deadline. */
     private boolean pressScriptedButton() {
         fileDialogOrDownload = false;
-        page.click(CHOSEN);
-        page.waitForCondition(() -> fileDialogOrDownload || Boolean.TRUE.equals(page.evaluate("crawler.hasChanged()")));
+        click(CHOSEN);
+        page.waitForCondition(() -> fileDialogOrDownload
+                || evaluateUnlessLeaving("window.crawler?.hasChanged() || null").isPresent());
         awaitRest();
         return false;
     }
