@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Assumptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The dashboard in Chromium. {@code -Dspillway.screenshots=DIR} keeps a screenshot of each page that is checked. */
-final class Console implements AutoCloseable {
+public final class Console implements AutoCloseable {
     /** For moves, which back up the metadata first. */
     static final double SLOW_MILLIS = 120_000;
     private static final Pattern LINK = Pattern.compile("^pages (\\S+)", Pattern.MULTILINE);
@@ -62,7 +62,7 @@ final class Console implements AutoCloseable {
     }
 
     /** Skips the test where Chromium cannot run. */
-    static Console open() throws IOException, InterruptedException {
+    public static Console open() throws IOException, InterruptedException {
         Chromium chromium = Chromium.find();
         try {
             Playwright playwright = Playwright
@@ -75,7 +75,7 @@ final class Console implements AutoCloseable {
         }
     }
 
-    Page page() {
+    public Page page() {
         return page;
     }
 
@@ -90,12 +90,12 @@ final class Console implements AutoCloseable {
     }
 
     /** Opens a path of the current appliance. */
-    void go(String path) {
+    public void go(String path) {
         page.navigate(page.evaluate("location.origin") + path);
     }
 
     /** Clicks, and waits for the reload that follows. */
-    void press(String button) {
+    public void press(String button) {
         page.evaluate("document.body.dataset.before = 'yes'");
         page.getByText(button).click();
         page.waitForFunction("() => document.readyState === 'complete' && !document.body.dataset.before", null,
@@ -138,7 +138,7 @@ final class Console implements AutoCloseable {
         assertThat(errors).isEmpty();
     }
 
-    void logIn(ApplianceProcess of) throws IOException {
+    public void logIn(ApplianceProcess of) throws IOException {
         Matcher link = LINK.matcher(of.output());
         assertThat(link.find()).as(of.output()).isTrue();
         page.navigate(link.group(1));
@@ -150,6 +150,15 @@ final class Console implements AutoCloseable {
         if (Boolean.getBoolean("spillway.regenerate")) {
             page.screenshot(new Page.ScreenshotOptions().setPath(Path.of("..", "docs", "pictures", name + ".png"))
                     .setFullPage(true).setClip(0, 0, 1280, 926));
+        }
+    }
+
+    /** Checks that the page, as it is now, fits a phone and a desktop. */
+    public void screenshots(String name) {
+        for (int width : List.of(390, 1280)) {
+            page.setViewportSize(width, 900);
+            page.waitForFunction("() => document.documentElement.scrollWidth <= innerWidth");
+            screenshot(name + "-" + width);
         }
     }
 

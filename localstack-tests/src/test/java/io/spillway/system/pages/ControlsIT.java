@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
 
+import com.google.gson.JsonParser;
 import com.microsoft.playwright.Dialog;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
@@ -316,12 +317,76 @@ class ControlsIT {
     }
 
     @Test
+    void theLineIsMeasured() {
+        console.go("/targets");
+
+        ui.button("Measure the line").click();
+
+        ui.shows("The line: round trip");
+        console.screenshots("line");
+        page.reload();
+        assertThat(page.locator(".target-details")).containsText("measured on");
+    }
+
+    @Test
+    void aPolicyNamedLifecyclesIsShownWithItsZoneAndKeepsTheFocusThroughARefresh() throws IOException {
+        cli.done("policy apply --yes", file(policy("lifecycles", 1)));
+        console.go("/policies/lifecycles");
+        ui.shows("at 00:00 UTC");
+        console.screenshots("schedule");
+        ui.button("Remove…").focus();
+
+        cli.done("policy pause lifecycles");
+
+        assertThat(ui.button("Resume")).isVisible();
+        assertThat(ui.button("Remove…")).isFocused();
+    }
+
+    @Test
+    void aRefreshKeepsTheFocusInItsRow() {
+        console.go("/nodes");
+        Locator pause = page.locator("#now td button").last();
+        pause.focus();
+
+        page.evaluate("document.getElementById('now').dataset.stale = ''");
+        page.waitForSelector("#now:not([data-stale])");
+
+        assertThat(pause).isFocused();
+    }
+
+    @Test
+    void theBannerOfASilentApplianceIsInItsZoneAndNotInTheBrowsers() {
+        try (Page abroad = page.context().newPage()) {
+            abroad.context().newCDPSession(abroad).send("Emulation.setTimezoneOverride",
+                    JsonParser.parseString("{\"timezoneId\": \"Pacific/Kiritimati\"}").getAsJsonObject());
+            abroad.route(Pattern.compile("\\?refresh"), Route::abort);
+
+            abroad.navigate(node.admin() + "/nodes");
+
+            assertThat(abroad.locator("#silent")).containsText(Pattern.compile("since \\d\\d:\\d\\d [A-Z]{3}"));
+            assertThat(abroad.textContent("#silent")).doesNotContain("GMT+14");
+        }
+    }
+
+    @Test
+    void aDraftInADialogIsAnnounced() {
+        console.go("/settings/identities");
+        ui.button("Write policy").click();
+        page.fill("#policy textarea", "unfinished");
+        page.reload();
+        console.screenshots("dialog-draft");
+
+        ui.button("Open the draft").click();
+
+        assertThat(page.locator("dialog[open] textarea")).hasValue("unfinished");
+        console.screenshots("dialog-draft-open");
+        ui.submit("Discard the draft");
+        assertThat(ui.button("Open the draft")).hasCount(0);
+    }
+
+    @Test
     void badInputIsRefusedInWords() throws IOException {
-        var reserved = cli.run("policy apply --yes", file(policy("lifecycles", 1)));
-        assertThat(reserved.code()).isNotZero();
-        assertThat(reserved.out() + reserved.err()).contains("reserved");
-        assertThat(
-                cli.refused("target add file --encryption off --type directory --path", folder.resolve("policy.yaml")))
+        assertThat(cli.refused("target add file --encryption off --type directory --path", file("text")))
                 .contains("it is a file").doesNotContain("Exception");
         assertThat(cli.refused("site add paris --as paris --invitation none --endpoint", node.s3()))
                 .contains("different names");

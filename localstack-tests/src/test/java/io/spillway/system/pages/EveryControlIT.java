@@ -46,9 +46,15 @@ class EveryControlIT {
             .compile("hx-post=\"((?:\\$\\{[^}]*}|[^\"])+)\"|operatorDialog\\(.*? action = (.+?), label");
     /** Controls that need a state which this test does not build, each with the test that presses it. */
     private static final Map<String, String> ELSEWHERE = """
+            cluster/groups.jte /nodes/rebalance => ClusterPagesIT
+            cluster/node.jte /nodes/*/decommissioned => ClusterPagesIT
+            cluster/node.jte /nodes/*/locked => ClusterPagesIT
+            cluster/node.jte /nodes/*/lost => ClusterPagesIT
             cluster/node.jte /nodes/invite => ClusterPagesIT
             cluster/node.jte /nodes/remove => ClusterPagesIT
             cluster/nodes.jte /nodes/invite => ClusterPagesIT
+            cluster/nodes.jte /nodes/move => ClusterPagesIT
+            cluster/nodes.jte /nodes/upgrade => ReleasedDataIT
             function/batches.jte */batches/*/start => FunctionPagesIT
             objects/links.jte /objects/*/links/*/revoke => FirstDayPagesIT
             offload/ledger.jte /offload/ledger/deletable => SelfServiceIT
@@ -61,29 +67,20 @@ class EveryControlIT {
             protect/later.jte */later-writes/take => RecoveryPagesIT
             protect/rollback.jte */start => ProtectionPagesIT
             settings/identities.jte */detachments => SettingsPagesIT
+            settings/identities.jte /settings/identities/revoke => SettingsPagesIT
             settings/sso.jte /settings/sso/*/test => SingleSignOnIT
             sites.jte /sites/invite => ClusterPagesIT
             sites.jte /sites/promotion => PagesIT
+            sites.jte /sites/resolve => ClusterPagesIT
+            targets/branches.jte /targets/*/branches/*/delete => RecoveryPagesIT
+            targets/cache.jte /cache/clear => FirstMovePagesIT
             targets/prices.jte /prices/*/delete => ControlsIT
             targets/targets.jte /targets/*/credentials => FirstMovePagesIT
+            targets/targets.jte /targets/*/line-probe => ControlsIT
+            targets/targets.jte /targets/*/take-over => RecoveryPagesIT
+            targets/targets.jte /targets/detach => RecoveryPagesIT
             """.lines().map(line -> line.split(" => ", 2))
             .collect(Collectors.toMap(sides -> sides[0], sides -> sides[1]));
-    /** Controls that no browser test presses yet. This list may only shrink. */
-    private static final List<String> UNPRESSED = """
-            cluster/groups.jte /nodes/rebalance
-            cluster/node.jte /nodes/*/decommissioned
-            cluster/node.jte /nodes/*/locked
-            cluster/node.jte /nodes/*/lost
-            cluster/nodes.jte /nodes/move
-            cluster/nodes.jte /nodes/upgrade
-            settings/identities.jte /settings/identities/revoke
-            sites.jte /sites/resolve
-            targets/branches.jte /targets/*/branches/*/delete
-            targets/cache.jte /cache/clear
-            targets/targets.jte /targets/*/line-probe
-            targets/targets.jte /targets/*/take-over
-            targets/targets.jte /targets/detach
-            """.lines().toList();
 
     @TempDir
     private Path folder;
@@ -152,15 +149,15 @@ class EveryControlIT {
                 all.assertThat(crawler.refusals()).as("forms that refuse good input")
                         .allSatisfy((form, _) -> assertThat(form).startsWith("/nodes/salvage"));
                 all.assertThat(unused).as("controls of the templates that no test uses")
-                        .filteredOn(control -> !ELSEWHERE.containsKey(control) && !UNPRESSED.contains(control))
+                        .filteredOn(control -> !ELSEWHERE.containsKey(control))
                         .isEmpty();
             });
         }
     }
 
     @Test
-    void theListsNameControlsAndTestsThatExist() throws IOException {
-        assertThat(unusedControls(Set.of())).containsAll(ELSEWHERE.keySet()).containsAll(UNPRESSED);
+    void theListNamesControlsAndTestsThatExist() throws IOException {
+        assertThat(unusedControls(Set.of())).containsAll(ELSEWHERE.keySet());
         try (Stream<Path> files = Files.walk(Path.of("src/test/java"))) {
             assertThat(files.map(file -> file.getFileName().toString().replace(".java", "")))
                     .containsAll(ELSEWHERE.values());

@@ -23,6 +23,7 @@ import io.spillway.system.b2.B2Simulator;
 import io.spillway.system.b2.WithB2Simulator;
 import io.spillway.system.cloud.B2Buckets;
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.function.CommandLine;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -301,7 +302,7 @@ class FirstMovePagesIT {
 
     @Test
     @Order(10)
-    void anAzureContainerBecomesATargetAndChangesItsLogin() throws IOException {
+    void anAzureContainerBecomesATargetAndChangesItsLoginAndIsCached() throws IOException {
         try (var azure = new FakeAzure(InstantSource.system(), ServerSocketFactory.getDefault())) {
             console.go("/targets/new?type=azure");
             fill(Map.of("name", "blob", "bucket", FakeAzure.CONTAINER, "connection_string",
@@ -329,7 +330,30 @@ class FirstMovePagesIT {
             console.go("/targets");
             assertThat(page.content() + appliance.output())
                     .contains("tier Cool", "STANDARD_IA", "expires at 2999-01-01").doesNotContain("hush");
+            fillAndEmptyTheCache();
         }
+    }
+
+    private static void fillAndEmptyTheCache() throws IOException {
+        CommandLine cli = CommandLine.of(folder.resolve("data"));
+        try (Bucket scans = new Bucket(appliance.s3(), ApplianceCredentials.of(folder.resolve("data")), "scans")) {
+            scans.create();
+            scans.put("page", new byte[100_000]);
+            cli.done("policy apply --yes", Files.writeString(folder.resolve("policy.yaml"), """
+                    apiVersion: spillway/v1
+                    policy: archive
+                    applies: { containers: [scans] }
+                    rules: [{ name: all, when: object.size > 0, then: { tier: blob } }]
+                    """));
+            cli.done("policy run archive --wait");
+            page.waitForCondition(() -> scans.read("page").isPresent()
+                    && page.request().get(appliance.admin() + "/cache").text().contains("Empty the cache"));
+        }
+        console.go("/targets");
+        shows("#cache", "Read from blob");
+        console.screenshots("cache");
+        click("Empty the cache");
+        shows("#cache", "It holds 0 B");
     }
 
     private static void runImport() {

@@ -314,7 +314,8 @@ class ObjectPagesIT {
             ui.upload("a.txt", "a", UPLOADED);
             console.go("/objects/shared/settings");
             ui.submit("Replicate to lyon");
-            spillway("site", "verify");
+            // The other tests' buckets are not replicated.
+            spillway("site", "verify", "--accept", "unreplicated-buckets");
             ui.logIn(lyon, there);
             console.go("/objects/shared");
             ui.upload("b.txt", "b", "1 failed");
@@ -358,7 +359,7 @@ class ObjectPagesIT {
                 "Version=2010-05-08&UserName=ann&Action=" + action, appliance.s3() + "/");
     }
 
-    private static String curl(String... arguments) throws Exception {
+    static String curl(String... arguments) throws Exception {
         Process curl = new ProcessBuilder(
                 Stream.concat(Stream.of("curl", "-sS", "--max-time", "30"), Stream.of(arguments)).toList())
                 .redirectErrorStream(true).start();

@@ -93,8 +93,8 @@ class OffloadPagesIT {
         page = console.page();
         try (var samba = new Samba(Samba.Kind.WINDOWS)) {
             share = samba.files();
-            file("films/harbour.mov", 4 * MIB, 400);
-            file("plan.pdf", 1, 400);
+            file("films/harbour.mov", 3 * MIB, 400);
+            file("plan.pdf", MIB, 400);
             appliance = ApplianceProcess.start(ApplianceProcess.Launch.on(folder.resolve("data")));
             command("target", "add", "cold", "--encryption", "off", "--type", "directory", "--path",
                     folder.resolve("cold"));
@@ -122,7 +122,7 @@ class OffloadPagesIT {
             click("Start");
             shows("main .badge", "Done");
 
-            assertThat(share.resolve("films/harbour.mov")).hasSize(4 * MIB);
+            assertThat(share.resolve("films/harbour.mov")).hasSize(3 * MIB);
             assertThat(console.errors()).isEmpty();
         }
     }

@@ -62,6 +62,7 @@ class OverviewPagesIT {
             console.picture("overview");
             requests.locator(".u-over").hover();
             assertThat(requests.locator(".legend")).containsText(Pattern.compile("Reads [\\d.,]+/s"));
+            assertThat(requests.locator(".title p")).hasText(Pattern.compile("\\d\\d:\\d\\d:\\d\\d [A-Z]{3}"));
             page.locator("#range-year").click();
             assertThat(requests).hasAttribute("data-step", "86400");
             assertThat(requests.locator("canvas")).isVisible();

@@ -1,5 +1,6 @@
 package io.spillway.system.pages;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.Poll;
+import io.spillway.system.appliance.Snapshots;
 import io.spillway.system.function.CommandLine;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,5 +77,56 @@ class RecoveryPagesIT {
             ui.shows("1 of 1 bucket restored");
             assertThat(ui.download(console.page().getByText("Download the report"))).contains("<style>", "Passed");
         }
+    }
+
+    @Test
+    void oneCopyBecomesASeparateApplianceAndAnotherTakesTheTargetOver(@TempDir Path folder) throws Exception {
+        Path original = folder.resolve("original");
+        try (var _ = EmbeddedAppliance.start(Launch.on(original).with("buckets=photos"))) {
+            CommandLine.of(original).done("target add cold --encryption off --type directory --path",
+                    folder.resolve("cold"));
+            CommandLine.of(original).done("backup create --to cold");
+        }
+        Path clone = Snapshots.copy(original, folder.resolve("clone"));
+        Path reverted = Snapshots.copy(original, folder.resolve("reverted"));
+        try (var _ = EmbeddedAppliance.start(Launch.on(original).with("buckets=later"))) {
+            CommandLine.of(original).done("backup create --to cold");
+        }
+        try (Console console = Console.open()) {
+            var ui = new BrowserPages(console);
+            try (var node = EmbeddedAppliance.start(Launch.on(clone))) {
+                CommandLine cli = openContestedTarget(ui, node, clone);
+                console.screenshots("contested");
+                ui.submit("Become a separate appliance");
+                assertThat(ui.button("Take over").count()).isZero();
+                console.screenshots("detached");
+                assertThat(cli.run("status --json").out()).doesNotContain("timeline of", "backups in target");
+                assertThat(cli.run("backup create --to cold").code()).isNotZero();
+            }
+            try (var node = EmbeddedAppliance.start(Launch.on(reverted))) {
+                CommandLine cli = openContestedTarget(ui, node, reverted);
+                ui.button("Take over").click();
+                ui.shows("This appliance owns the target");
+                cli.done("backup create --to cold");
+
+                console.go("/targets");
+                ui.button("Backup branches").click();
+                ui.shows("epoch-1");
+                console.screenshots("branches");
+                ui.button("Delete branch").click();
+                console.page().waitForCondition(() -> ui.button("Delete branch").count() == 0);
+                assertThat(cli.json("backup branch list cold").findValuesAsText("name")).containsExactly("current");
+            }
+            assertThat(console.errors()).isEmpty();
+        }
+    }
+
+    private static CommandLine openContestedTarget(BrowserPages ui, EmbeddedAppliance node, Path data)
+            throws IOException {
+        CommandLine cli = CommandLine.of(data);
+        assertThat(cli.run("backup create --to cold").code()).isNotZero();
+        ui.logIn(node, data);
+        ui.console().go("/targets");
+        return cli;
     }
 }

@@ -2,21 +2,30 @@ package io.spillway.system.pages;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 import com.icegreen.greenmail.util.GreenMail;
 import com.icegreen.greenmail.util.ServerSetup;
 import com.microsoft.playwright.Page;
+import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.transfer.Operator;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -102,7 +111,7 @@ class SettingsPagesIT {
                 .doesNotContain("-secret");
     }
 
-    private void manageUser(ApplianceProcess appliance) {
+    private void manageUser(ApplianceProcess appliance) throws Exception {
         console.go("/settings/identities");
         page.getByText("Add user").click();
         page.fill("#user [name=name]", "alice+ci@example.com");
@@ -124,6 +133,7 @@ class SettingsPagesIT {
                             {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "s3:*", "Resource": "*"}]}""");
             console.press("Save changes");
             assertThat(s3.listBuckets().buckets()).isEmpty();
+            endTheSessionsOfARole(appliance, key);
             console.readable(Map.of("alerts", "/alerts", "users", "/settings/identities", "sso", "/settings/sso"));
             console.go("/settings/identities");
             console.press("Detach");
@@ -133,5 +143,39 @@ class SettingsPagesIT {
         page.locator(".access-policy summary").first().click();
         console.press("Delete policy");
         assertThat(page.locator("main").textContent()).doesNotContain("alice", "lister");
+    }
+
+    private void endTheSessionsOfARole(ApplianceProcess appliance, AwsCredentials user) throws Exception {
+        AwsCredentials root = ApplianceCredentials.of(folder.resolve("data")).resolveCredentials();
+        call(appliance, root, "iam", "Action=CreateRole", "RoleName=reader",
+                """
+                        AssumeRolePolicyDocument={"Version": "2012-10-17", "Statement": [{"Effect": "Allow",
+                        "Action": "sts:AssumeRole", "Principal": {"AWS": "arn:aws:iam::default:user/alice+ci@example.com"}}]}""");
+        call(appliance, root, "iam", "Action=PutRolePolicy", "RoleName=reader", "PolicyName=all", """
+                PolicyDocument={"Version": "2012-10-17",
+                "Statement": [{"Effect": "Allow", "Action": "s3:*", "Resource": "*"}]}""");
+        String session = call(appliance, user, "sts", "Action=AssumeRole", "RoleSessionName=job",
+                "RoleArn=arn:aws:iam::default:role/reader");
+        UnaryOperator<String> field = name -> session.replaceAll("(?s).*<" + name + ">([^<]+).*", "$1");
+        var key = AwsSessionCredentials.create(field.apply("AccessKeyId"), field.apply("SecretAccessKey"),
+                field.apply("SessionToken"));
+        try (S3Client s3 = Operator.s3(appliance.s3(), () -> key)) {
+            assertThat(s3.listBuckets().buckets()).isEmpty();
+            page.reload();
+            page.click("#roles summary");
+            console.screenshots("role");
+            console.press("End all sessions");
+            assertThatThrownBy(s3::listBuckets).isInstanceOf(S3Exception.class);
+        }
+    }
+
+    private static String call(ApplianceProcess appliance, AwsCredentials key, String service, String... fields)
+            throws Exception {
+        List<String> command = new ArrayList<>(
+                List.of("--fail-with-body", "--aws-sigv4", "aws:amz:us-east-1:" + service,
+                        "--user", key.accessKeyId() + ":" + key.secretAccessKey(), appliance.s3() + "/", "--data",
+                        service.equals("iam") ? "Version=2010-05-08" : "Version=2011-06-15"));
+        Stream.of(fields).forEach(field -> command.addAll(List.of("--data-urlencode", field)));
+        return ObjectPagesIT.curl(command.toArray(String[]::new));
     }
 }

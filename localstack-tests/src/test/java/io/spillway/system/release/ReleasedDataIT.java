@@ -15,6 +15,7 @@ import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.pages.Console;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -126,6 +127,21 @@ class ReleasedDataIT {
                 Stream.concat(Stream.of(words), Stream.of("--data", folder.resolve(data), "--json")).toArray());
         assertThat(answer.code()).as("%s", answer).isZero();
         return new ObjectMapper().readTree(answer.out());
+    }
+
+    @Test
+    void theDashboardFinishesTheUpgrade() throws Exception {
+        unpack(Release.latest());
+        try (Console console = Console.open(); ApplianceProcess appliance = serve("data")) {
+            console.logIn(appliance);
+            console.go("/nodes");
+            console.screenshots("upgrade");
+
+            console.press("Finish the upgrade");
+
+            assertThat(console.page().innerText("main")).doesNotContain("The upgrade is not finished");
+            assertThat(folder.resolve("data/identity")).content().contains("format=" + FormatLevel.NEWEST.number());
+        }
     }
 
     @ParameterizedTest
