@@ -38,7 +38,7 @@ class DataFormatTest {
                     .collect(Collectors.toCollection(TreeSet::new));
             assertThat(versions)
                     .as("when one of these changes, add a FormatLevel too; it is now " + NodeIdentity.FORMAT)
-                    .containsExactly("container 24", "directory.db 14", "group.db 4");
+                    .containsExactly("container 25", "directory.db 14", "group.db 4");
         }
         assertThat(NodeIdentity.FORMAT).isEqualTo(27);
     }

@@ -39,7 +39,7 @@ public enum StateKind {
             Secrecy.PLAIN, Restore.RESTORED, Site.WITH_BUCKET),
     BUCKET_WORK("open uploads and moves, garbage, undelete records and divergent writes",
             inBucketTables("upload", "part", "intent", "cohort", "open_cohort", "garbage", "expired", "expiry", "brake",
-                    "review", "divergent", "epoch", "stream", "late", "move_total", "pack_total"),
+                    "review", "divergent", "epoch", "stream", "late", "move_total", "pack_total", "aside_total"),
             Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
     HISTORY("history of overwrites and deletes, and the recovery point",
             inBucketTables("protection", "history", "history_batch", "history_activity", "history_note", "unprotected"),

@@ -106,9 +106,9 @@ public interface Expiry {
     Aside softDeletedUsage(ContainerRef container) throws ObjectStoreException;
 
     /**
-     * Sums the moves of the versions that are set aside by a rule, a history or a failover. The bucket's usage leaves
-     * them out, but {@link Transitions#totals} has them until they are purged. It reads each of those versions, and
-     * returns nothing below format level 27.
+     * Sums the released moves of the versions that are set aside by a rule, a history or a failover. The bucket's usage leaves
+     * them out, but {@link Transitions#totals} has them until they are purged. It returns nothing
+     * below format level 27.
      */
     List<TierTotals.Moves> setAsideMoves(ContainerRef container) throws ObjectStoreException;
 

@@ -226,6 +226,8 @@ public interface ContainerReads extends HistoryReads {
 
     List<TierTotals.Moves> setAsideMoves();
 
+    boolean setAsideMovesNeedFill();
+
     long unpackedInlineBytes();
 
     List<Intent> openIntents(Optional<IntentId> after, int limit);

@@ -13,6 +13,7 @@ import io.spillway.cluster.directory.container.history.UnprotectedTable;
 import io.spillway.cluster.directory.container.location.ReverseDirectoryTable;
 import io.spillway.cluster.directory.container.move.Cohorts;
 import io.spillway.cluster.directory.container.move.IntentTable;
+import io.spillway.cluster.directory.container.move.SetAsideTotals;
 import io.spillway.cluster.directory.container.move.TotalTables;
 import io.spillway.cluster.directory.container.policy.ReadTable;
 import io.spillway.cluster.directory.sqlite.FileFormat;
@@ -211,7 +212,8 @@ public final class ContainerSchema {
                               PRIMARY KEY (holding, owner, idx)) STRICT, WITHOUT ROWID""",
                     BackupJournal.SCHEMA, ReverseDirectoryTable.NEEDS_FILL.formatted("main"))),
                     new FileFormat.Migration(FormatLevel.V25, level25()),
-                    new FileFormat.Migration(FormatLevel.V26, level26())));
+                    new FileFormat.Migration(FormatLevel.V26, level26()),
+                    new FileFormat.Migration(FormatLevel.V27, level27())));
 
     private ContainerSchema() {}
 
@@ -225,6 +227,13 @@ public final class ContainerSchema {
         return Stream.of(List.of(HistoryNotes.SCHEMA, IntentTable.OPEN_BY_ID), Cohorts.OPEN_SCHEMA,
                 TotalTables.SCHEMA,
                 BackupJournal.stop("heat", "history", "history_activity", "history_batch", "protection", "unprotected"))
+                .flatMap(List::stream).toList();
+    }
+
+    private static List<String> level27() {
+        return Stream.of(SetAsideTotals.SCHEMA, BackupJournal.stop("heat", "history", "history_activity",
+                "history_batch", "protection", "unprotected", "history_note", "open_cohort", "move_total",
+                "pack_total"))
                 .flatMap(List::stream).toList();
     }
 }

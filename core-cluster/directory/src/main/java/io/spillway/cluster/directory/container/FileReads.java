@@ -73,6 +73,7 @@ import io.spillway.cluster.directory.container.location.ReverseDirectoryTable;
 import io.spillway.cluster.directory.container.location.VerificationTable;
 import io.spillway.cluster.directory.container.move.Cohorts;
 import io.spillway.cluster.directory.container.move.IntentTable;
+import io.spillway.cluster.directory.container.move.SetAsideTotals;
 import io.spillway.cluster.directory.container.move.TotalTables;
 import io.spillway.cluster.directory.container.policy.CandidatePage;
 import io.spillway.cluster.directory.container.policy.CandidateWalk;
@@ -473,7 +474,12 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public List<TierTotals.Moves> setAsideMoves() {
-        return TotalTables.sumSetAside(file);
+        return SetAsideTotals.read(file);
+    }
+
+    @Override
+    public boolean setAsideMovesNeedFill() {
+        return SetAsideTotals.needsFill(file);
     }
 
     @Override

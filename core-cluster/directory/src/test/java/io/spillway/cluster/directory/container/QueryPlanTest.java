@@ -46,7 +46,7 @@ class QueryPlanTest {
     private static final Set<String> SMALL = Set.of("container", "tag", "lifecycle", "brake", "review", "epoch",
             "stream",
             "follower", "carried", "notification", "handoff", "fill", "holding", "protection",
-            "sqlite_schema", "CONSTANT", "pack_total", "namespace", "clock", "site");
+            "sqlite_schema", "CONSTANT", "pack_total", "aside_total", "namespace", "clock", "site");
     /** A step of a plan that reads a table or an index, from its start or from some key, without an end. */
     private static final Pattern WALK = Pattern
             .compile("SCAN ([a-zA-Z]\\w*)(?!\\w| VIRTUAL).*|SEARCH (\\w+) [^=<>]*[<>][^<>]*");
@@ -57,7 +57,7 @@ class QueryPlanTest {
     /** A new walk must be reviewed: it needs a bound, or a caller that is meant to read the whole bucket. */
     @Test
     void onlyReviewedStatementsWalkATable() throws Exception {
-        try (var bucket = new BatchedBucket(folder.resolve("bucket.db"), FormatLevel.V26);
+        try (var bucket = new BatchedBucket(folder.resolve("bucket.db"), FormatLevel.V27);
                 Database file = bucket.file.logged().connect()) {
             moveAndRecall(bucket);
             assertReviewed(file, statements(ContainerFile.class, bucket.file.logged()), 200, "table-walks.txt");

@@ -92,6 +92,8 @@ public final class IntentTable {
         private final Cohorts cohorts;
         /** The intents that have ended, and whose predecessors are yet to be deleted. */
         private final Map<VersionId, Intent> endedIntents = new LinkedHashMap<>();
+        /** Their versions are looked up together at the end, so none may be set aside or restored meanwhile. */
+        private final List<SetAsideTotals.Change> releasedChanges = new ArrayList<>();
 
         public Writer(Transaction tx) {
             this.tx = tx;
@@ -178,6 +180,7 @@ public final class IntentTable {
 
         private void subtractFromCounts(IntentRow stored) {
             cohorts.removeIntent(stored.cohort, stored.intent);
+            noteIfReleased(stored.intent, -1);
             tx.header().openIntents -= stored.isOpen() ? 1 : 0;
         }
 
@@ -188,6 +191,13 @@ public final class IntentTable {
                     intent.planned().toEpochMilli(), change, cohorts.addIntent(intent),
                     IntentCodec.encode(intent.generation()));
             tx.header().openIntents += open;
+            noteIfReleased(intent, 1);
+        }
+
+        private void noteIfReleased(Intent intent, int sign) {
+            if (SetAsideTotals.counts(intent)) {
+                releasedChanges.add(new SetAsideTotals.Change(intent, sign));
+            }
         }
 
         /** Updates the remote object and storage class in a version's committed and released intents. */
@@ -215,7 +225,12 @@ public final class IntentTable {
                 deletePredecessors();
             }
             cohorts.store(tx.header().level);
+            SetAsideTotals.addChanges(tx, releasedChanges);
         }
+    }
+
+    static List<Intent> listFinished(Database file, byte[] version) {
+        return selectIntents(file, "WHERE version=? AND open=0", version);
     }
 
     private static List<IntentRow> selectRows(Database file, Cohorts cohorts, String condition,

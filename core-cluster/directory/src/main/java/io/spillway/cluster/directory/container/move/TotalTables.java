@@ -1,9 +1,7 @@
 package io.spillway.cluster.directory.container.move;
 
 import java.nio.ByteBuffer;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.cluster.api.transition.Cohort;
@@ -51,22 +49,6 @@ public final class TotalTables {
         return moves.size() > MAX_GROUPS ? Optional.empty() : Optional.of(new TierTotals(moves, packs));
     }
 
-    /** Sums the moves of the versions in the table {@code expired}, which are part of the totals. */
-    public static List<Moves> sumSetAside(Database file) {
-        record Share(long cohort, long intents, long bytes) {}
-        Cohorts cohorts = new Cohorts(file);
-        Map<TierTotals.Group, Moves> sums = new HashMap<>();
-        for (Share share : file.queryAll("""
-                SELECT i.cohort, count(*), sum(v.size) FROM expired v CROSS JOIN intent i ON i.version=v.version
-                WHERE v.marked<>1 GROUP BY i.cohort""",
-                row -> new Share(row.number(1), row.number(2), row.number(3)))) {
-            TierTotals.Group group = Moves.of(cohorts.get(share.cohort)).group();
-            sums.merge(group, new Moves(group, share.intents, share.bytes),
-                    (one, other) -> new Moves(group, one.intents() + other.intents(), one.bytes() + other.bytes()));
-        }
-        return List.copyOf(sums.values());
-    }
-
     public static boolean needsFill(Database file) {
         return !file.hasTable("move_total") || backfillPosition(file).isPresent();
     }
@@ -94,7 +76,7 @@ public final class TotalTables {
                 sign * sums.versions(), sign * sums.liveBytes(), sign * sums.deadBytes(), encodePosition(pack.id()));
     }
 
-    /** Adds the next page of older cohorts and packs. */
+    /** Adds the next page of older cohorts and packs, and of the versions that are set aside. */
     public static Outcome backfill(Transaction tx) {
         Database file = tx.file();
         backfillPosition(file).ifPresent(after -> {
@@ -111,6 +93,7 @@ public final class TotalTables {
             cohorts.forEach(cohort -> add(file, cohort));
             packs.forEach(pack -> add(file, pack, 1));
         });
+        SetAsideTotals.backfill(tx);
         return new Outcome.Done();
     }
 

@@ -21,6 +21,7 @@ import io.spillway.cluster.api.object.ObjectReader.DeleteMarker;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.directory.container.Ids;
 import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.move.SetAsideTotals;
 import io.spillway.cluster.directory.sqlite.Row;
 import io.spillway.cluster.directory.sqlite.RowWrite;
 import org.jspecify.annotations.Nullable;
@@ -223,9 +224,12 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
         }
     }
 
-    /** Adjusts the container's usage for an inserted or deleted row. Expired rows do not count. */
+    /** Adjusts the container's usage for an inserted or deleted row. Expired rows have sums of their own. */
     private void adjustUsage(Transaction tx, int rows) {
-        if (table instanceof RowTable.Expired) {
+        if (table instanceof RowTable.Expired expired) {
+            if (!expired.representsMarker()) {
+                SetAsideTotals.addVersion(tx, rawId, rows);
+            }
             return;
         }
         tx.header().objects += rows;

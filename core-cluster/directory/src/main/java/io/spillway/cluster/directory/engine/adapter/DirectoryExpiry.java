@@ -21,6 +21,7 @@ import io.spillway.cluster.directory.TieringCommand.BringBack;
 import io.spillway.cluster.directory.TieringCommand.DropExpired;
 import io.spillway.cluster.directory.TieringCommand.ExpireVersions;
 import io.spillway.cluster.directory.TieringCommand.Expiring;
+import io.spillway.cluster.directory.UpkeepCommand;
 import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 
@@ -88,9 +89,16 @@ public final class DirectoryExpiry implements Expiry {
     @Override
     public List<TierTotals.Moves> setAsideMoves(ContainerRef container) throws ObjectStoreException {
         // A node of an earlier release does not know the query.
-        return router.level().isAtLeast(FormatLevel.V27)
-                ? router.scan(container, ContainerReads::setAsideMoves)
-                : List.of();
+        if (!router.level().isAtLeast(FormatLevel.V27)) {
+            return List.of();
+        }
+        int pages = 0;
+        while (pages < DirectoryTransitions.MAX_FILL_PAGES
+                && router.read(container, ContainerReads::setAsideMovesNeedFill)
+                && router.propose(new UpkeepCommand.FillTotals(container)) instanceof Outcome.Done) {
+            pages++;
+        }
+        return router.scan(container, ContainerReads::setAsideMoves);
     }
 
     @Override

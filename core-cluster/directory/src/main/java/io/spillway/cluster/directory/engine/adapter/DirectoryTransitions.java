@@ -57,7 +57,7 @@ import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 /** The journal of transitions over the intent rows of the container files. */
 public final class DirectoryTransitions implements Transitions {
     /** A report waits about a second for this many commands. The next report continues the fill. */
-    private static final int MAX_FILL_PAGES = 50;
+    static final int MAX_FILL_PAGES = 50;
     /** This many versions fit in one log entry even with the longest keys. */
     private static final int VERSIONS_PER_COMMAND = 64;
     /** Half the size of the smallest log entry. */
