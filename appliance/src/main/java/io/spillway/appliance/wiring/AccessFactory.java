@@ -4,15 +4,22 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 import io.micronaut.context.annotation.Factory;
+import io.micronaut.http.HttpStatus;
+import io.spillway.admin.AuditAnswer;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.credentials.AdminKeyRows;
 import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.appliance.credentials.RootCredentials;
+import io.spillway.appliance.log.AuditLog;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.Quotas;
+import io.spillway.cluster.account.RootKeys;
+import io.spillway.cluster.account.RootKeys.Replacement;
 import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.account.SealedStateStore;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
@@ -39,6 +46,7 @@ final class AccessFactory {
     private final Clock clock;
     private final SecureRandom random;
     private final DirectoryEngine directory;
+    private Optional<AuditAnswer.Change> rootKeyChange = Optional.empty();
 
     AccessFactory(Configuration configuration, ClusterNode cluster, Clock clock, SecureRandom random) {
         this.configuration = configuration;
@@ -55,9 +63,14 @@ final class AccessFactory {
         if (root.key().stored().equals(Optional.of(root.key().current()))) {
             registerRootKey(root.key().current(), keys);
         } else {
-            replaceRootKey(root.key().stored(), root.key().current(), keys);
+            replaceRootKey(root, keys.roots());
         }
         return keys;
+    }
+
+    /** Returns the audit entry that {@link #accessKeys} has written, before the other nodes could get it. */
+    Optional<AuditAnswer.Change> rootKeyChange() {
+        return rootKeyChange;
     }
 
     @Singleton
@@ -91,15 +104,27 @@ final class AccessFactory {
     }
 
     /** The file changes last, so that the next start repeats an interrupted change, or corrects a refused one. */
-    private void replaceRootKey(Optional<AccessKey> stored, AccessKey root, SealedAccessKeys keys)
+    private void replaceRootKey(NodeFactory.RootAccess access, RootKeys keys)
             throws CredentialsException, ObjectStoreException {
-        if (!keys.replaceRoot(stored.map(AccessKey::id), root)) {
-            LOG.warn("The key of SPILLWAY_ROOT_ACCESS_KEY, {}, was withdrawn or replaced, and stays invalid.",
-                    root.id());
-        } else if (stored.isPresent()) {
+        AccessKey root = access.key().current();
+        Optional<String> formerId = access.key().stored().map(AccessKey::id);
+        if (formerId.isEmpty() && !access.firstStart()) {
+            // Only an operator removes the file. A restored node lacks it too, and may have an outdated environment.
+            keys.allowReturn(root);
+        }
+        Replacement result = keys.replace(formerId, root);
+        if (result != Replacement.REFUSED && formerId.isPresent()) {
             RootCredentials.save(configuration.node().data(), root);
-            LOG.warn("SPILLWAY_ROOT_ACCESS_KEY or its secret has changed, so the former root key {} no longer works.",
-                    stored.get().id());
+        }
+        if (result != Replacement.REGISTERED) {
+            boolean refused = result == Replacement.REFUSED;
+            LOG.warn(refused
+                    ? "The key of SPILLWAY_ROOT_ACCESS_KEY, {}, was withdrawn or replaced, and stays invalid."
+                    : "SPILLWAY_ROOT_ACCESS_KEY or its secret has changed, so the former root key {} no longer works.",
+                    refused ? root.id() : formerId.orElse(root.id()));
+            rootKeyChange = Optional.of(AuditLog.write("environment", "replace root key",
+                    new TreeMap<>(Map.of("accessKeyId", root.id(), "former", formerId.orElse(root.id()))),
+                    (refused ? HttpStatus.CONFLICT : HttpStatus.OK).getCode(), "local"));
         }
     }
 

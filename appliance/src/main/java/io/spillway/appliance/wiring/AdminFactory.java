@@ -93,7 +93,8 @@ final class AdminFactory {
     AdminServer server(ApplicationContext context, ClusterMembership membership) throws StartException {
         AdminConfiguration admin = configuration.admin();
         // Other nodes call it before this one has had a request.
-        var _ = context.getBean(ClusterAudit.class);
+        ClusterAudit audit = context.getBean(ClusterAudit.class);
+        context.getBean(AccessFactory.class).rootKeyChange().ifPresent(audit::replicate);
         ClusterSessions.start(membership, context.getBean(Sessions.class), context.getBean(DownloadTickets.class));
         try {
             AdminServer server = shutdown.add("admin port", AdminServer.start(context, admin));

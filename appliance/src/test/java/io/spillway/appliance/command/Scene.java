@@ -34,6 +34,8 @@ final class Scene implements AutoCloseable {
     AdminClient admin;
     /** Values that only the running appliance can tell, by the word that stands for them in a command. */
     final Map<String, String> values = new HashMap<>();
+    /** The environment of the next start. */
+    Map<String, String> environment;
     private final Configuration configuration;
 
     Scene(Path folder, String... settings) throws Exception {
@@ -41,7 +43,13 @@ final class Scene implements AutoCloseable {
     }
 
     Scene(Path folder, Optional<String> invitation, String... settings) throws Exception {
+        this(folder, Map.of(), invitation, settings);
+    }
+
+    Scene(Path folder, Map<String, String> environment, Optional<String> invitation, String... settings)
+            throws Exception {
         this.folder = folder;
+        this.environment = environment;
         // A second site must find this one again after a restart.
         var builder = new Configuration.Builder().dataDirectory(folder.resolve("data").toString())
                 .s3("127.0.0.1:" + FreePorts.reserve()).adminAddress("127.0.0.1:0").set("tier.release-grace=0s");
@@ -58,7 +66,7 @@ final class Scene implements AutoCloseable {
     }
 
     private void start(Optional<String> invitation) throws Exception {
-        appliance = Appliance.start(configuration, "test", Map.of(), Clock.systemUTC(), invitation);
+        appliance = Appliance.start(configuration, "test", environment, Clock.systemUTC(), invitation);
         admin = AdminClient.at(appliance.admin(), AdminToken.read(appliance.data()), Optional.empty());
     }
 

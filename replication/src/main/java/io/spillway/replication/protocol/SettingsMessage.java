@@ -41,12 +41,14 @@ public sealed interface SettingsMessage {
      * @param retained credentials that it keeps although the consent has ended
      * @param shredded the IDs of the encryption keys that it has destroyed
      * @param diverged present if it was reverted or cloned as the primary, so that it may not descend from the base
+     * @param replacedRootKeys digests of the root keys that it has replaced, of which the primary may have copies
      */
     record Outline(long ticket, Set<String> kinds, Map<String, String> digests, Map<String, String> base,
             long baseEpoch,
             boolean led,
             Set<String> pinned, Set<String> features, List<String> retained,
-            Set<String> shredded, Optional<Boolean> diverged) implements SettingsMessage {}
+            Set<String> shredded, Optional<Boolean> diverged,
+            Optional<Set<String>> replacedRootKeys) implements SettingsMessage {}
 
     /** Asks for the {@link Values} of entries of one kind; the answer may cover only the first of them. */
     record Fetch(List<String> names) implements SettingsMessage {}

@@ -64,6 +64,9 @@ final class SettingsExchange {
         local.record().setFlag(SettingsReplica.WAS_PRIMARY, true);
         peerOutline = callPeer(new SettingsMessage.Read(epoch, peer.name(), local.hasConsent()), Outline.class);
         site.targets().completeShreds(peerOutline.shredded());
+        // A secondary's other changes of keys are overwritten, but its root key changes with its environment.
+        peerOutline.replacedRootKeys().filter(_ -> site.namespace().isDefault())
+                .ifPresent(site.keys().roots()::removeReplacedByPeer);
         localOutline = local.outline();
         base = new HashMap<>(localOutline.baseEpoch() > peerOutline.baseEpoch()
                 ? localOutline.base()

@@ -207,7 +207,8 @@ public final class SettingsReplica {
                         .filter(name -> table(name).kind().site() == StateKind.Site.WITH_CONSENT && !hasConsent())
                         .toList(),
                 site.targets().destroyedKeys(),
-                Optional.of(true).filter(_ -> record.has(SyncRecord.DIVERGED_SETTINGS)));
+                Optional.of(true).filter(_ -> record.has(SyncRecord.DIVERGED_SETTINGS)),
+                Optional.of(site.keys().roots().listReplaced()).filter(_ -> namespace.isDefault()));
     }
 
     private Map<String, String> digests(String kind) {

@@ -52,6 +52,6 @@ public final class PeerRootKeys {
     }
 
     public void delete() {
-        list().forEach(site.keys()::removePeerRoot);
+        list().forEach(site.keys().roots()::removeOfFormerPeer);
     }
 }

@@ -4,6 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
@@ -26,7 +28,7 @@ record DeletedRootKeys(SharedState directory) {
     enum Cause {
         /** An operator deleted the key at this site. */
         OPERATOR,
-        /** The peer no longer has the key, or the pairing ended. A later pairing may bring it back. */
+        /** The peer has deleted or replaced the key, or the pairing ended. A later pairing may bring it back. */
         PEER,
         /** A node has started with another key in its environment. */
         REPLACED
@@ -42,6 +44,27 @@ record DeletedRootKeys(SharedState directory) {
             Outcome.Applied _ = directory.propose(new KeepSetting(row(key), Optional.of(cause.name())))
                     .appliedTo("access key " + key.id(), "changed");
         }
+    }
+
+    /** Lets a key that was replaced be registered again. */
+    void forgetReplacement(AccessKey key) {
+        if (find(key).equals(Optional.of(Cause.REPLACED))) {
+            Outcome.Applied _ = directory.propose(new KeepSetting(row(key), Optional.empty()))
+                    .appliedTo("access key " + key.id(), "changed");
+        }
+    }
+
+    /** Returns the marks of the replaced keys, each as {@code ID/DIGEST}. */
+    Set<String> listReplaced() {
+        return directory.stateStore().list(PREFIX).entrySet().stream()
+                .filter(row -> row.getValue().equals(Cause.REPLACED.name()))
+                .map(row -> row.getKey().substring(PREFIX.length())).collect(Collectors.toSet());
+    }
+
+    /** Returns whether one of these results of {@link #listReplaced} is the key's. */
+    static boolean isListed(AccessKey key, Set<String> marks) {
+        return marks.stream().anyMatch(mark -> mark.startsWith(key.id() + "/"))
+                && marks.contains(row(key).substring(PREFIX.length()));
     }
 
     Optional<Cause> find(AccessKey key) {

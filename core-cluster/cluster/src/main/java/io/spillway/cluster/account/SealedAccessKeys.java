@@ -299,45 +299,29 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
 
     /** Returns this site's root key, unless it was deleted. */
     public Optional<AccessKey> findRoot() {
-        return Optional.ofNullable(keys.entries().get(rootKeyId)).map(DecryptedKey::key);
+        return findStored(rootKeyId);
     }
 
-    /**
-     * Registers a changed root key, and deletes the one that it replaces: that of the same ID, or of the former one.
-     *
-     * @param formerId empty if the node had no root key, as after the operator has removed its file. Only then does a
-     *     key return that was replaced earlier, so that a node with an outdated environment cannot bring it back.
-     * @return false, without a change, if the key was withdrawn or its ID belongs to an ordinary key
-     */
-    public synchronized boolean replaceRoot(Optional<String> formerId, AccessKey root)
-            throws ObjectStoreException.Unavailable {
-        directory.awaitCurrent();
-        if (find(root.id()).filter(root::equals).isEmpty()) {
-            DecryptedKey holder = keys.entries().get(root.id());
-            if (deleted.find(root).filter(cause -> cause != DeletedRootKeys.Cause.REPLACED || formerId.isPresent())
-                    .isPresent()
-                    || (holder != null && (holder.key.equals(root) || !DeletedRootKeys.isLikeRoot(holder.key)))) {
-                return false;
-            }
-            removeRoot(root.id(), DeletedRootKeys.Cause.REPLACED);
-            add(root, Optional.empty(), Optional.empty(), Optional.empty());
-        }
-        formerId.filter(id -> !id.equals(root.id())).ifPresent(id -> removeRoot(id, DeletedRootKeys.Cause.REPLACED));
-        return true;
+    /** Returns the operations that replace root keys. */
+    public RootKeys roots() {
+        return new RootKeys(this, deleted, directory);
     }
 
-    /** Deletes the root key of a former peer, even if it is this site's too. */
-    public synchronized void removePeerRoot(String id) {
-        removeRoot(id, DeletedRootKeys.Cause.PEER);
+    /** Returns a key even if it is disabled or has expired. */
+    Optional<AccessKey> findStored(String id) {
+        return Optional.ofNullable(keys.entries().get(id)).map(DecryptedKey::key);
     }
 
-    private void removeRoot(String id, DeletedRootKeys.Cause cause) {
-        DecryptedKey known = keys.entries().get(id);
-        if (known != null) {
-            deleted.mark(known.key, cause);
-            propose(id, new RemoveAccessKey(id));
-            keys.entries().remove(id);
-        }
+    /** Adds a root key, also at a secondary site. */
+    synchronized void addRoot(AccessKey root) {
+        add(root, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    /** Deletes a key although it may be the root key, and also at a secondary site. */
+    synchronized void removeRoot(AccessKey root, DeletedRootKeys.Cause cause) {
+        deleted.mark(root, cause);
+        propose(root.id(), new RemoveAccessKey(root.id()));
+        keys.entries().remove(root.id());
     }
 
     public boolean isRoot(String id) {

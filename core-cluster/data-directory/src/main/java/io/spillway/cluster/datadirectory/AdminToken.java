@@ -31,6 +31,11 @@ public final class AdminToken {
         return read(dataDirectory);
     }
 
+    /** Returns whether the token's file exists. It does not before a node's first start, also after a restore. */
+    public static boolean exists(Path dataDirectory) {
+        return Files.exists(dataDirectory.resolve(FILE_NAME));
+    }
+
     public static Secret read(Path dataDirectory) throws CredentialsException {
         Path file = dataDirectory.resolve(FILE_NAME);
         try {
