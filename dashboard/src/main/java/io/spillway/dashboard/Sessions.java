@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>
  * The nodes of a cluster exchange {@link Snapshot}s, in any order: the latest use of a session counts, and an end is
- * final. No lookup waits for another node, so the dashboard needs no quorum.
+ * final. No lookup waits for another node, so the dashboard needs no quorum. A node that is cut off cannot hear of
+ * an end, so it accepts its earlier sessions only for {@link #CUT_OFF_GRACE}.
  */
 @Singleton
 public final class Sessions {
@@ -37,6 +38,8 @@ public final class Sessions {
     /** This limit keeps one user from evicting the sessions of others. */
     static final int MAX_SESSIONS_PER_USER = 10;
     static final Duration IDLE_TIMEOUT = Duration.ofHours(8);
+    /** Long enough for an open page to report the outage, and for the other nodes to restart. */
+    static final Duration CUT_OFF_GRACE = Duration.ofMinutes(5);
     static final Duration LINK_LIFETIME = Duration.ofMinutes(15);
     /** An end must be remembered until every node has heard of it. This many take about a megabyte. */
     private static final int MAX_ENDED = 10_000;
@@ -51,6 +54,8 @@ public final class Sessions {
     private final SequencedSet<String> ended = new LinkedHashSet<>();
     private volatile Consumer<Snapshot> listener = _ -> {};
     private @Nullable LoginLink loginLink;
+    /** From this time on, the sessions that were opened before it are refused. */
+    private Instant graceEnd = Instant.MAX;
 
     Sessions(Clock clock) {
         this.clock = clock;
@@ -76,7 +81,7 @@ public final class Sessions {
     }
 
     /** @param owner a tenant's account, or else the user. At the limit, the owner with the most sessions loses one. */
-    public record SessionEntry(Session session, String owner, Instant seen) {}
+    public record SessionEntry(Session session, String owner, Instant opened, Instant seen) {}
 
     /**
      * What one node tells another. It contains tokens, so it must never be logged or stored.
@@ -109,7 +114,7 @@ public final class Sessions {
     }
 
     private Session open(Session session, String owner) {
-        apply(new Snapshot(List.of(new SessionEntry(session, owner, clock.instant())), List.of()));
+        apply(new Snapshot(List.of(new SessionEntry(session, owner, clock.instant(), clock.instant())), List.of()));
         return session;
     }
 
@@ -125,6 +130,18 @@ public final class Sessions {
     /** Sets the listener that each login and logout calls before it returns. */
     public void onChange(Consumer<Snapshot> onChange) {
         listener = onChange;
+    }
+
+    /** Starts the grace period, unless it has started already. */
+    public synchronized void markCutOff() {
+        if (graceEnd.equals(Instant.MAX)) {
+            graceEnd = clock.instant().plus(CUT_OFF_GRACE);
+        }
+    }
+
+    /** Records that this node has heard of the ends that it may have missed. */
+    public synchronized void markCaughtUp() {
+        graceEnd = Instant.MAX;
     }
 
     public Snapshot snapshot() {
@@ -190,9 +207,14 @@ public final class Sessions {
         if (known == null || isIdle(known)) {
             return Optional.empty();
         }
+        if (clock.instant().isAfter(graceEnd) && known.opened().isBefore(graceEnd)) {
+            // The user gets the login page, and must not be logged in again when the node is back.
+            end(id);
+            return Optional.empty();
+        }
         if (userInitiated) {
             openSessions.remove(id);
-            openSessions.put(id, new SessionEntry(known.session(), known.owner(), clock.instant()));
+            openSessions.put(id, new SessionEntry(known.session(), known.owner(), known.opened(), clock.instant()));
         }
         return Optional.of(known.session());
     }

@@ -89,6 +89,24 @@ class SessionsTest {
     }
 
     @Test
+    void aNodeThatStaysCutOffEndsItsEarlierSessionsAndTakesNewLogins() {
+        Session used = sessions.open("token", "anna", "viewer");
+        Session unused = sessions.open("token", "bert", "viewer");
+        sessions.markCutOff();
+        clock.pass(Sessions.CUT_OFF_GRACE);
+        sessions.markCutOff();
+        assertThat(sessions.find(used.id(), true)).isPresent();
+
+        clock.pass(Duration.ofSeconds(1));
+        assertThat(sessions.find(used.id(), true)).isEmpty();
+        assertThat(sessions.find(sessions.open("token", "anna", "viewer").id(), true)).isPresent();
+
+        sessions.markCaughtUp();
+        assertThat(sessions.find(used.id(), true)).isEmpty();
+        assertThat(sessions.find(unused.id(), true)).as("the outage of one node logs nobody else out").isPresent();
+    }
+
+    @Test
     void aLinkWorksOnceAndNotForLong() {
         String code = sessions.linkFor("token");
         assertThat(sessions.redeemLoginCode(code + "x")).isEmpty();

@@ -66,10 +66,21 @@ public final class ClusterSessions {
     private void compareWithNextNode() {
         Snapshot own = sessions.snapshot();
         List<NodeId> others = own.open().isEmpty() ? List.of() : otherNodes();
+        if (!reachesMajority()) {
+            sessions.markCutOff();
+        } else if (others.isEmpty()) {
+            sessions.markCaughtUp();
+        }
         if (!others.isEmpty()) {
             var _ = exchange(others.get(Math.floorMod(heartbeats++ + membership.self().hashCode(), others.size())),
                     own);
         }
+    }
+
+    private boolean reachesMajority() {
+        List<NodeId> others = otherNodes();
+        return 2 * (1 + others.stream().filter(membership.cluster().conscience()::isReachable).count()) > 1
+                + others.size();
     }
 
     private List<NodeId> otherNodes() {
@@ -81,6 +92,9 @@ public final class ClusterSessions {
             try {
                 var _ = sessions.merge(
                         Cbor.decode(membership.routes().call(node, ROUTE, Cbor.encode(own), TIMEOUT), Snapshot.class));
+                if (reachesMajority()) {
+                    sessions.markCaughtUp();
+                }
             } catch (IOException | UncheckedIOException e) {
                 LOG.debug("Node {} did not take the dashboard's sessions; a later heartbeat retries", node, e);
             }

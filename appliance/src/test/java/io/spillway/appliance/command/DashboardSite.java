@@ -32,12 +32,23 @@ final class DashboardSite implements AutoCloseable {
     private final HttpClient browser = HttpClient.newBuilder().cookieHandler(new CookieManager()).build();
     private String csrfToken = "none";
 
-    DashboardSite(Path data) throws Exception {
-        appliance = Appliance.start(new Configuration.Builder().dataDirectory(data.toString()).s3("127.0.0.1:0")
-                .adminAddress("127.0.0.1:0").set("tier.release-grace=0s").set("tier.interval=1s").build(), "test",
-                Map.of(), Clock.systemUTC(), Optional.empty());
+    DashboardSite(Path data, String... settings) throws Exception {
+        this(data, Clock.systemUTC(), settings);
+    }
+
+    DashboardSite(Path data, Clock clock, String... settings) throws Exception {
+        var configuration = new Configuration.Builder().dataDirectory(data.toString()).s3("127.0.0.1:0")
+                .adminAddress("127.0.0.1:0").set("tier.release-grace=0s").set("tier.interval=1s");
+        for (String setting : settings) {
+            configuration.set(setting);
+        }
+        appliance = Appliance.start(configuration.build(), "test", Map.of(), clock, Optional.empty());
         api = AdminClient.at(appliance.admin(), AdminToken.read(data), Optional.empty());
-        String _ = post("/login", Map.of("token", AdminToken.read(data).reveal()));
+        logIn();
+    }
+
+    void logIn() throws Exception {
+        String _ = post("/login", Map.of("token", AdminToken.read(appliance.data()).reveal()));
         csrfToken = find(html("/jobs"), "\"X-Spillway-Proof\":\"([^\"]+)\"");
     }
 
@@ -57,6 +68,11 @@ final class DashboardSite implements AutoCloseable {
 
     <T> T call(Call<T> call) throws Exception {
         return api.call(call);
+    }
+
+    /** Returns the JSON of a route of the REST API. */
+    String rest(String path) throws Exception {
+        return api.get(path, Map.of());
     }
 
     String html(String path) throws IOException, InterruptedException {
