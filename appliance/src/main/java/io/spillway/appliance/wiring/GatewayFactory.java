@@ -24,6 +24,7 @@ import io.spillway.functions.api.Invoker;
 import io.spillway.functions.request.RequestFunctions;
 import io.spillway.gateway.s3.S3Gateway;
 import io.spillway.gateway.s3.S3GatewayConfiguration;
+import io.spillway.gateway.s3.access.OperatorTags;
 import io.spillway.gateway.s3.http.PeerSiteHandler;
 import io.spillway.gateway.s3.http.RequestObserver;
 import io.spillway.gateway.s3.report.AccessLogs;
@@ -31,6 +32,7 @@ import io.spillway.gateway.s3.storageclass.StorageClasses;
 import io.spillway.gateway.swift.manifest.SwiftFilters;
 import io.spillway.identity.credential.Authenticator;
 import io.spillway.identity.credential.ShareLinks;
+import io.spillway.keys.MasterKey;
 import io.spillway.replication.SitePair;
 import io.spillway.replication.SitePairs;
 import io.spillway.statistics.Traffic;
@@ -69,17 +71,22 @@ final class GatewayFactory {
     }
 
     @Singleton
+    OperatorTags operatorTags(MasterKey master) {
+        return new OperatorTags(() -> master.derive("operator tags"), clock);
+    }
+
+    @Singleton
     S3Gateway gateway(ClusterNode cluster, Authenticator keys, ShareLinks links, IamApi iam, PolicyRegistry policies,
             TieringEngine engine,
             Recalls recalls, SitePairs pairs, Observers observers,
-            Deployments functions, Invoker invoker) throws StartException {
+            Deployments functions, Invoker invoker, OperatorTags operators) throws StartException {
         cluster.setFilters(new SwiftFilters(cluster.store(), SwiftFactory.containerNames(cluster),
                 new RequestFunctions(functions, invoker, Runtime.getRuntime().maxMemory() / 8, clock), clock));
         RequestLog requestLog = new RequestLog(Map.of());
 
         var classes = new TargetClasses(policies, engine, recalls, cluster.directory().levels());
         S3Gateway gateway = shutdown.add("S3 port",
-                startGateway(cluster.store(), links.withLinkAliases(keys), classes, siteEndpoint(pairs), iam,
+                startGateway(cluster.store(), links.withLinkAliases(keys), classes, siteEndpoint(pairs), iam, operators,
                         request -> {
                             observers.onRequestFinished(request);
                             requestLog.onRequestFinished(request);
@@ -91,8 +98,8 @@ final class GatewayFactory {
     }
 
     private S3Gateway startGateway(ObjectStore store, AccessKeys keys,
-            StorageClasses classes, PeerSiteHandler site, IamApi iam,
-            RequestObserver observer) throws StartException {
+            StorageClasses classes, PeerSiteHandler site, IamApi iam, OperatorTags operators, RequestObserver observer)
+            throws StartException {
         S3Configuration s3 = configuration.s3();
         HostPort address = s3.address();
         try {
@@ -100,7 +107,7 @@ final class GatewayFactory {
                     s3.tls(), s3.presignedV2(),
                     configuration.gatewayLimits(), s3.ownership(), configuration.encryption().customerKeysOverHttp(),
                     configuration.proxy().trusted()),
-                    store, keys, classes, site, iam, observer, clock);
+                    store, keys, classes, site, iam, operators, observer, clock);
         } catch (CertificateException e) {
             throw new StartException("s3.tls: " + e.getMessage(), e);
         } catch (IOException e) {

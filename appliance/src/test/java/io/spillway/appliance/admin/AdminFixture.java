@@ -23,6 +23,7 @@ import io.spillway.functions.registry.DryRuns;
 import io.spillway.functions.registry.FunctionCatalog;
 import io.spillway.functions.registry.FunctionRegistry;
 import io.spillway.functions.registry.RunHistory;
+import io.spillway.gateway.s3.access.OperatorTags;
 import io.spillway.statistics.Statistics;
 import io.spillway.statistics.UsageLedger;
 
@@ -65,6 +66,7 @@ public final class AdminFixture {
                 tier.forks(), tier.surveys(), tier.savings(), tier.free())
                 .forEach(context::registerSingleton);
         context.registerSingleton(tier.reads().scanners());
+        context.registerSingleton(new OperatorTags(() -> List.of(new byte[32]), ports.clock()));
         var functions = new FunctionCatalog(tier.functions());
         context.registerSingleton(functions);
         context.registerSingleton(tier.triggers().get());

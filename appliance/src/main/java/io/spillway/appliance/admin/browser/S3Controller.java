@@ -93,7 +93,7 @@ public class S3Controller {
         var bucket = RequestNamespace.qualifyBucket(requireNonNullElse(wanted.bucket(), ""));
         String name = new ObjectKey(requireNonNullElse(wanted.key(), "")).value();
         AccessKey key = findSigningKey(caller, method, "", bucket, name);
-        URI url = relay.presign(wanted.host(), key,
+        URI url = relay.presignInNameOf(caller, wanted.host(), key,
                 new Request(method, bucket + "/" + name, requireNonNullElse(wanted.query(), ""), Map.of()), valid);
         return new S3Answer.PresignedUrl(url.toString(), relay.capAtKeyExpiry(key, clock.instant().plus(valid)),
                 key.id());

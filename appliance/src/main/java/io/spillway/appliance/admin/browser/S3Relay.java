@@ -14,6 +14,7 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
@@ -39,6 +40,7 @@ import io.spillway.cluster.api.name.Namespace;
 import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.Authoriser.Resource;
 import io.spillway.gateway.s3.S3GatewayConfiguration.Tls;
+import io.spillway.gateway.s3.access.OperatorTags;
 import io.spillway.gateway.s3.access.RelayedClient;
 import io.spillway.gateway.s3.auth.UrlPresigner;
 import io.spillway.gateway.s3.auth.UrlPresigner.Request;
@@ -55,12 +57,15 @@ final class S3Relay implements AutoCloseable {
     private final AccessKeyRegister keys;
     private final NodeDescription nodeDescription;
     private final LocalAdminApi api;
+    private final OperatorTags operators;
     private final Clock clock;
     /** Leaves most connections of the admin port to administrators. */
     private final Semaphore tenantRequests = new Semaphore(32);
     private @Nullable HttpClient http;
 
-    S3Relay(AccessKeyRegister keys, NodeDescription nodeDescription, LocalAdminApi api, Clock clock) {
+    S3Relay(AccessKeyRegister keys, NodeDescription nodeDescription, LocalAdminApi api, OperatorTags operators,
+            Clock clock) {
+        this.operators = operators;
         this.keys = keys;
         this.nodeDescription = nodeDescription;
         this.api = api;
@@ -89,6 +94,20 @@ final class S3Relay implements AutoCloseable {
 
     URI presign(@Nullable String host, AccessKey key, Request request, Duration valid) {
         return presignFor(nodeDescription.s3At(host), key, request, valid);
+    }
+
+    /** Presigns a request so that its changes are attributed to the caller, if that is an operator. */
+    URI presignInNameOf(HttpRequest<?> caller, @Nullable String host, AccessKey key, Request request, Duration valid) {
+        String query = request.query() + tagOperator(caller, request, valid)
+                .map(tag -> "&" + OperatorTags.NAME + "=" + AdminClient.encode(tag)).orElse("");
+        return presign(host, key, new Request(request.method(), request.resource(), query, request.headers()), valid);
+    }
+
+    private Optional<String> tagOperator(HttpRequest<?> caller, Request request, Duration valid) {
+        return TenantFilter.tenantKey(caller).isPresent() || request.method().equals("GET")
+                ? Optional.empty()
+                : Optional.of(operators.sign(AccessFilter.authenticatedKey(caller).name(), request.method(),
+                        "/" + stripNamespacePrefix(request).resource(), clock.instant().plus(valid)));
     }
 
     private URI presignFor(URI endpoint, AccessKey key, Request request, Duration valid) {
@@ -192,10 +211,8 @@ final class S3Relay implements AutoCloseable {
                 .timeout(TIMEOUT)
                 .method(request.method(), BodyPublishers.ofString(body)).header(RelayedClient.HEADER, client.header());
         stripNamespacePrefix(request).headers().forEach(outgoing::header);
-        if (TenantFilter.tenantKey(caller).isEmpty() && !request.method().equals("GET")) {
-            outgoing.header(RelayedClient.OPERATOR_HEADER,
-                    RelayedClient.operatorHeader(AccessFilter.authenticatedKey(caller).name()));
-        }
+        // A header stays out of the access logs, where the bucket's owner could read the tag.
+        tagOperator(caller, request, TIMEOUT).ifPresent(tag -> outgoing.header(OperatorTags.NAME, tag));
         // A bucket with default retention needs the checksum of an empty object too.
         if (!body.isEmpty() || request.method().equals("PUT") && request.headers().isEmpty()) {
             outgoing.header("Content-MD5", md5(body));

@@ -11,6 +11,7 @@ import io.spillway.cluster.api.account.IamApi;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.gateway.s3.access.OperatorTags;
 import io.spillway.gateway.s3.auth.RequestVerifier;
 import io.spillway.gateway.s3.draft.BucketDraft;
 import io.spillway.gateway.s3.http.Frontend;
@@ -53,7 +54,7 @@ public final class S3Gateway implements AutoCloseable {
      * @throws CertificateException if the certificate files are unusable; the message names the file
      */
     public static S3Gateway start(S3GatewayConfiguration configuration, ObjectStore store, AccessKeys keys,
-            StorageClasses classes, PeerSiteHandler site, IamApi iam, RequestObserver observer,
+            StorageClasses classes, PeerSiteHandler site, IamApi iam, OperatorTags operators, RequestObserver observer,
             Clock clock)
             throws IOException, CertificateException {
         RequestVerifier verifier = new RequestVerifier(keys, clock,
@@ -66,7 +67,7 @@ public final class S3Gateway implements AutoCloseable {
         InetSocketAddress address = new InetSocketAddress(configuration.host(), configuration.port());
         try {
             GatewayServer server = GatewayServer.start(
-                    new S3Service(store, classes, verifier, configuration, site, iam, clock),
+                    new S3Service(store, classes, verifier, configuration, site, iam, operators, clock),
                     observer,
                     address, configuration.limits(), configuration.proxies(),
                     certificates.map(CertificateFiles::keyManager), clock);
@@ -79,7 +80,7 @@ public final class S3Gateway implements AutoCloseable {
             }
             return new S3Gateway(server, certificates,
                     (owner, bucket, expected) -> new BucketDraft(owner, bucket, store, classes, expected,
-                            (draft, known) -> new S3Service(draft, known, verifier, configuration, site, iam,
+                            (draft, known) -> new S3Service(draft, known, verifier, configuration, site, iam, operators,
                                     clock)::dispatch));
         } catch (IOException | RuntimeException e) {
             certificates.ifPresent(CertificateFiles::close);

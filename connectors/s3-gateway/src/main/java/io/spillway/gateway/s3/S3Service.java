@@ -16,7 +16,7 @@ import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.gateway.s3.access.AccessSettings;
 import io.spillway.gateway.s3.access.Acls;
 import io.spillway.gateway.s3.access.EarlyChecks;
-import io.spillway.gateway.s3.access.RelayedClient;
+import io.spillway.gateway.s3.access.OperatorTags;
 import io.spillway.gateway.s3.access.S3Access;
 import io.spillway.gateway.s3.auth.RequestVerifier;
 import io.spillway.gateway.s3.auth.VerifiedRequest;
@@ -78,6 +78,7 @@ final class S3Service implements GatewayServer.Operations {
     private final S3GatewayConfiguration configuration;
     private final PeerSiteHandler site;
     private final IamEndpoint iam;
+    private final OperatorTags operators;
     private final Clock clock;
     private final ObjectStore store;
     private final AccessSettings access;
@@ -110,7 +111,9 @@ final class S3Service implements GatewayServer.Operations {
     private final UploadListings uploadListings;
 
     S3Service(ObjectStore store, StorageClasses classes, RequestVerifier verifier,
-            S3GatewayConfiguration configuration, PeerSiteHandler site, IamApi iam, Clock clock) {
+            S3GatewayConfiguration configuration, PeerSiteHandler site, IamApi iam, OperatorTags operators,
+            Clock clock) {
+        this.operators = operators;
         this.site = site;
         this.iam = new IamEndpoint(iam, verifier);
         this.verifier = verifier;
@@ -220,7 +223,7 @@ final class S3Service implements GatewayServer.Operations {
                 clock.instant().plus(timeoutFor(operation.actsAs())),
                 S3Access.of(operation.actsAs(), effective, new S3Access.Arrival(client,
                         verifier.endpoints().regionOf(namespace), clock.instant())));
-        return new S3Call(operation, request, context.withOperator(RelayedClient.operatorOf(head.headers())), path,
+        return new S3Call(operation, request, context.withOperator(operators.findOperator(head)), path,
                 body, heap, new S3Call.BucketLookup(store));
     }
 

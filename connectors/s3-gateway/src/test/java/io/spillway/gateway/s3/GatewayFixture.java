@@ -29,6 +29,7 @@ import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal;
+import io.spillway.gateway.s3.access.OperatorTags;
 import io.spillway.gateway.s3.http.PeerSiteHandler;
 import io.spillway.gateway.s3.http.RequestObserver;
 import io.spillway.gateway.s3.storageclass.StorageClasses;
@@ -103,7 +104,7 @@ public final class GatewayFixture implements AutoCloseable {
         try {
             return new GatewayFixture(S3Gateway.start(
                     change.apply(Configurations.withPort(Configurations.DEFAULT, 0)), store, keys,
-                    classes, site, NO_IAM, observer, clock), classes.moves);
+                    classes, site, NO_IAM, new OperatorTags(List::of, clock), observer, clock), classes.moves);
         } catch (IOException | CertificateException e) {
             throw new AssertionError(e);
         }

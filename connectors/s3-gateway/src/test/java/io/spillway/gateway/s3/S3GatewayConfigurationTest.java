@@ -3,9 +3,11 @@ package io.spillway.gateway.s3;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.access.BucketAccess;
+import io.spillway.gateway.s3.access.OperatorTags;
 import io.spillway.gateway.s3.http.GatewayLimits;
 import io.spillway.gateway.s3.http.RequestObserver;
 import io.spillway.gateway.s3.http.TrustedProxies;
@@ -50,7 +52,8 @@ class S3GatewayConfigurationTest {
         try (GatewayFixture first = GatewayFixture.start()) {
             assertThatThrownBy(() -> S3Gateway.start(Configurations.withPort(Configurations.DEFAULT,
                     first.address().getPort()), GatewayFixture.store(), new InMemoryAccessKeys(),
-                    new GatewayFixture.Classes(), GatewayFixture.CLOSED, GatewayFixture.NO_IAM, RequestObserver.NONE,
+                    new GatewayFixture.Classes(), GatewayFixture.CLOSED, GatewayFixture.NO_IAM,
+                    new OperatorTags(List::of, Clock.systemUTC()), RequestObserver.NONE,
                     Clock.systemUTC()))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining(Integer.toString(first.address().getPort()))

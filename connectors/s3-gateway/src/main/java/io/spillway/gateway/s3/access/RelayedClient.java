@@ -1,9 +1,6 @@
 package io.spillway.gateway.s3.access;
 
 import java.net.InetAddress;
-import java.net.URLDecoder;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -17,7 +14,6 @@ import io.spillway.gateway.s3.request.Headers;
  */
 public record RelayedClient(InetAddress address, boolean secure) {
     public static final String HEADER = "spillway-relayed-for";
-    public static final String OPERATOR_HEADER = "spillway-relayed-operator";
     /** Known only to this process, so that no other sender can claim an address. */
     private static final Secret PROCESS_TOKEN = new Secret(UUID.randomUUID().toString());
 
@@ -30,18 +26,5 @@ public record RelayedClient(InetAddress address, boolean secure) {
         return headers.get(HEADER).map(value -> value.split(" ", 3))
                 .filter(parts -> parts.length == 3 && !parts[0].isEmpty() && PROCESS_TOKEN.equals(new Secret(parts[0])))
                 .map(parts -> new RelayedClient(InetAddress.ofLiteral(parts[1]), Boolean.parseBoolean(parts[2])));
-    }
-
-    /** Returns the value of {@link #OPERATOR_HEADER} for a request that borrows an account's key. */
-    public static String operatorHeader(String name) {
-        return PROCESS_TOKEN.reveal() + " "
-                + URLEncoder.encode(name.replaceAll("\\p{Cntrl}", " "), StandardCharsets.UTF_8);
-    }
-
-    /** Returns the operator for whom this process has sent a request, or empty unless it wrote the header. */
-    public static Optional<String> operatorOf(Headers headers) {
-        return headers.get(OPERATOR_HEADER).map(value -> value.split(" ", 2))
-                .filter(parts -> parts.length == 2 && !parts[0].isEmpty() && PROCESS_TOKEN.equals(new Secret(parts[0])))
-                .map(parts -> URLDecoder.decode(parts[1], StandardCharsets.UTF_8));
     }
 }
