@@ -2,10 +2,12 @@
 @import io.spillway.cluster.api.name.NamespaceName
 @import io.spillway.cluster.api.name.Shell
 @import io.spillway.dashboard.Visit
+@import io.spillway.dashboard.objects.Deletion
 @import io.spillway.dashboard.objects.Folder
 @import io.spillway.dashboard.objects.FolderPages.Listing
 @param Visit visit
 @param Listing listing
+@param Deletion deletion
 !{var folder = listing.folder();}
 !{var plain = Folder.at(folder.bucket(), folder.prefix());}
 @template.layout(visit = visit, title = folder.bucket(), command = "aws s3 ls " + Shell.quote("s3://" + NamespaceName.local(folder.bucket()) + "/" + folder.prefix()), content = @`
@@ -57,9 +59,9 @@
 <h2>Delete <span id="selected">the selection</span>?</h2>
 <ul id="selected-names" class="key"></ul>
 @if(folder.showsVersions())
-<p>The selected versions, and all versions in the selected folders, are deleted <b>permanently</b>. Deleting a delete marker restores the version behind it.</p>
+<p>The selected versions, and all versions in the selected folders, are deleted. Deleting a delete marker restores the version behind it. <b>${deletion.describeForVersions()}</b></p>
 @else
-<p>A folder is deleted with everything in it. Unless the bucket has versioning or a history, this <b>cannot be undone</b>.</p>
+<p>A folder is deleted with everything in it. <b>${deletion.describeForObjects()}</b></p>
 @endif
 <div class="deeds"><button type="button" data-close>Cancel</button><button class="main danger" hx-post="${folder.link("/selection/delete")}" hx-include="#keys" hx-target="next .answer">Delete selection</button></div>
 <div class="answer" aria-live="polite"></div>

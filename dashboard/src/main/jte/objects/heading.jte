@@ -1,7 +1,9 @@
 @import io.spillway.dashboard.Visit
+@import io.spillway.dashboard.objects.Deletion
 @import io.spillway.dashboard.objects.ObjectLink
 @param Visit visit
 @param ObjectLink link
+@param Deletion deletion = null
 @param boolean exists = true
 @param String price = ""
 <p class="path"><a href="/objects">Buckets</a> / @template.objects.trail(folder = link.folder())</p>
@@ -12,7 +14,7 @@
 <button class="main" hx-post="${link.urlFor("download")}">Download${price.isEmpty() ? "" : ", up to " + price}</button>
 <button hx-post="${link.urlFor("preview")}">Preview</button>
 <button data-dialog="share">Share…</button>
-<button class="danger" hx-post="${link.urlFor("delete")}" hx-confirm="${link.version().isEmpty() ? "Delete this object? Unless the bucket has versioning or a history, this cannot be undone." : "Delete this version permanently?"}">${link.version().isEmpty() ? "Delete" : "Delete version"}</button>
+<button class="danger" hx-post="${link.urlFor("delete")}" hx-confirm="${link.version().isEmpty() ? "Delete this object? " + deletion.describeForObjects() : "Delete this version? " + deletion.describeForVersions()}">${link.version().isEmpty() ? "Delete" : "Delete version"}</button>
 </div>
 @elseif(exists)
 <p>Download and sharing need the role operator.</p>

@@ -1,11 +1,13 @@
 @import io.spillway.cluster.api.name.Shell
+@import io.spillway.dashboard.objects.Deletion
 @import io.spillway.dashboard.objects.ObjectPages.Explained
 @import io.spillway.dashboard.Visit
 @import io.spillway.dashboard.Words
 @param Visit visit
 @param Explained object
+@param Deletion deletion
 @template.layout(visit = visit, title = object.placement().key(), command = "spillway object explain " + Shell.quote(object.placement().bucket() + "/" + object.placement().key()), live = true, content = @`
-@template.objects.heading(visit = visit, link = object.link().withIfMatch(object.placement().etag()), price = object.price())
+@template.objects.heading(visit = visit, link = object.link().withIfMatch(object.placement().etag()), deletion = deletion, price = object.price())
 <section>
 <h2>Location</h2>
 @template.part.band(band = object.band())
@@ -62,7 +64,7 @@
 @endif
 </dl>
 </section>
-@template.objects.versions(visit = visit, link = object.link(), versions = object.placement().versions())
+@template.objects.versions(visit = visit, deletion = deletion, link = object.link(), versions = object.placement().versions())
 @if(!object.history().expired().isEmpty())
 <section>
 <h2>Expired versions</h2>

@@ -2,8 +2,10 @@
 @import io.spillway.admin.PlacementAnswer
 @import io.spillway.dashboard.Visit
 @import io.spillway.dashboard.Words
+@import io.spillway.dashboard.objects.Deletion
 @import io.spillway.dashboard.objects.ObjectLink
 @param Visit visit
+@param Deletion deletion
 @param ObjectLink link
 @param List<PlacementAnswer.Version> versions
 @if(versions.size() > 1)
@@ -25,7 +27,7 @@
 <button class="quiet" hx-post="${link.withVersion(version.id()).urlFor("revert")}" hx-target="next .answer" hx-confirm="Copy this version over the current one?">Restore</button>
 @endif
 @if(visit.mayUseS3() && version.size() != null)
-<button class="quiet danger" hx-post="${link.withVersion(version.id()).withIfMatch(version.etag()).urlFor("delete")}" hx-target="next .answer" hx-confirm="Permanently delete the version of ${Words.formatTime(version.modified())}?">Remove</button>
+<button class="quiet danger" hx-post="${link.withVersion(version.id()).withIfMatch(version.etag()).urlFor("delete")}" hx-target="next .answer" hx-confirm="Delete the version of ${Words.formatTime(version.modified())}? ${deletion.describeForVersions()}">Remove</button>
 @endif
 </td></tr>
 @endfor

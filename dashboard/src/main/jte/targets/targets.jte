@@ -7,7 +7,7 @@
 @import io.spillway.dashboard.Words
 @param Visit visit
 @param Targets targets
-@template.layout(visit = visit, title = "Targets", command = "spillway target list", content = @`
+@template.layout(visit = visit, title = "Targets", command = "spillway target list", live = true, content = @`
 <div class="title"><h1>Targets</h1>@if(!targets.rows().isEmpty())<div class="deeds"><button data-prices>Prices</button>@if(targets.anyEncrypted())<a class="button" href="/targets/recovery-key">Recovery key</a>@endif<a class="button main" href="/targets/new">Add target</a></div>@endif</div>
 @if(targets.rows().isEmpty())
 <section class="empty">@template.part.icon(name = "cloud")
@@ -16,7 +16,8 @@
 <a class="button main" href="/targets/new">Add target</a>
 </section>
 @else
-<div hx-get="/targets/retention-gaps" hx-trigger="load" aria-live="polite"></div>
+<%-- A refresh keeps this, because loading it sends requests to the targets. --%>
+<div id="retention-gaps" hx-preserve hx-get="/targets/retention-gaps" hx-trigger="load" aria-live="polite"></div>
 @for(var row : targets.rows())
 !{var name = row.target().name(); var holds = row.holds(); var hasKeys = !row.target().type().equals("directory") && visit.hasRole("operator");}
 <section class="target">
@@ -83,6 +84,6 @@
 @endif
 </section>
 @endfor
-@if(targets.rows().stream().anyMatch(row -> !row.target().type().equals("directory")))<div id="cache" hx-get="/cache" hx-trigger="load" aria-live="polite"></div>@endif
+@if(targets.rows().stream().anyMatch(row -> !row.target().type().equals("directory")))<div id="cache" hx-preserve hx-get="/cache?refresh" hx-trigger="load, every 10s" aria-live="polite"></div>@endif
 @endif
 `)

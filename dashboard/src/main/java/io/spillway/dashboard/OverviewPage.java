@@ -25,6 +25,7 @@ import io.spillway.admin.UsageAnswer;
 import io.spillway.admin.call.AccountCalls;
 import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.PolicyCalls;
+import io.spillway.cluster.api.alarm.AlarmKind;
 
 /** Serves the overview of health, usage and upcoming moves. */
 @Controller
@@ -95,6 +96,11 @@ public class OverviewPage {
         }
 
         public String headline() {
+            Optional<StatusAnswer.Warning> outage = troubles().stream()
+                    .filter(alarm -> alarm.subject().equals(AlarmKind.CLUSTER_QUORUM.of().toString())).findFirst();
+            if (outage.isPresent()) {
+                return Words.capitalize(outage.get().effect()) + ".";
+            }
             int troubles = troubles().size();
             if (troubles > 0) {
                 return troubles == 1 ? "One alarm needs attention." : troubles + " alarms need attention.";

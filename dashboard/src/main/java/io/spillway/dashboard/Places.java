@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * fifth target on, the colours repeat with stripes.
  */
 public final class Places {
+    /** Stands for the location of data that no disk and no target has. No target can have this name. */
+    static final String LOST = "(lost)";
     private static final int COLOUR_COUNT = 4;
     /** The minimum width keeps a small share visible and easy to point at. */
     private static final double MIN_WIDTH_PERCENT = 0.4;
@@ -35,7 +37,7 @@ public final class Places {
     /** Returns the CSS class of a target's colour; null means local storage. */
     public String cssClass(@Nullable String target) {
         int number = targetNumber(target);
-        return number <= COLOUR_COUNT ? "place-" + number : "striped";
+        return LOST.equals(target) ? "deleted" : number <= COLOUR_COUNT ? "place-" + number : "striped";
     }
 
     /** The CSS variable of a line, which has no stripes. */
@@ -85,7 +87,7 @@ public final class Places {
      */
     public record Part(@Nullable String target, long bytes) {
         public String name() {
-            return target == null ? "Local" : Words.list(pairMembers(target));
+            return target == null ? "Local" : target.equals(LOST) ? "Lost" : Words.list(pairMembers(target));
         }
     }
 

@@ -120,7 +120,7 @@ public class SettingsPages {
                 .call(AccessCalls.createAdminKey(Visit.nonBlankFields(form, "name", "role")));
         return Visit.renderHtml(
                 out -> JtesecretGenerated.render(out, null, "Key " + key.name() + ", " + key.role(), "Token",
-                        key.token()))
+                        key.token(), ""))
                 .header("HX-Trigger", "keys-changed");
     }
 
@@ -163,7 +163,7 @@ public class SettingsPages {
     private static HttpResponse<String> renderNewKey(NewKeyAnswer key) {
         return Visit.renderHtml(out -> JtesecretGenerated.render(out, null,
                 "Key " + key.accessKeyId() + " of account " + key.account(), "Secret access key",
-                key.secretAccessKey())).header("HX-Trigger", "keys-changed");
+                key.secretAccessKey(), key.warning())).header("HX-Trigger", "keys-changed");
     }
 
     public record Keys(List<KeyAnswer> keys) {}

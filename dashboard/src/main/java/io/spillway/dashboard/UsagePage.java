@@ -135,7 +135,7 @@ public class UsagePage {
         }
 
         private static UsageAnswer emptyUsage(String account) {
-            return new UsageAnswer(account, UsageAnswer.ALL, 0, 0, 0, 0, Map.of());
+            return new UsageAnswer(account, UsageAnswer.ALL, 0, 0, 0, 0, Map.of(), 0);
         }
     }
 
@@ -167,7 +167,10 @@ public class UsagePage {
             List<Part> parts = new ArrayList<>(usage.onlyInTargets().entrySet().stream()
                     .sorted(Map.Entry.comparingByKey()).map(in -> new Part(in.getKey(), in.getValue())).toList());
             long away = parts.stream().mapToLong(Part::bytes).sum();
-            parts.addFirst(new Part(null, Math.max(0, bytes() - away)));
+            parts.addFirst(new Part(null, Math.max(0, bytes() - away - usage.lostBytes())));
+            if (usage.lostBytes() > 0) {
+                parts.add(new Part(Places.LOST, usage.lostBytes()));
+            }
             return List.copyOf(parts);
         }
     }

@@ -37,6 +37,7 @@ import io.spillway.dashboard.Sessions.Session;
 import io.spillway.dashboard.Visit.Template;
 import io.spillway.dashboard.WebhookPages.Row;
 import io.spillway.dashboard.WebhookPages.Webhooks;
+import io.spillway.dashboard.objects.Deletion;
 import io.spillway.dashboard.objects.ExpiredPages.Expired;
 import io.spillway.dashboard.objects.Folder;
 import io.spillway.dashboard.objects.FolderPages.Listing;
@@ -80,8 +81,8 @@ class HostileNamesTest {
                 new FolderAnswer("default", name, List.of(name + "/"), List.of(new FolderAnswer.FolderEntry(name, "",
                         true, 5L, now, name, name,
                         new ListingAnswer.Entry(name, 5, now, null, "cold", true, false, "tier to cold", now, name))),
-                        name, null),
-                PLACES, "")));
+                        name, null, null),
+                PLACES, ""), new Deletion(null)));
         String object = page(out -> JteobjectGenerated.render(out, null, VISIT, new Explained(
                 new PlacementAnswer("photos", name, "v", "default", 5, name, now, Map.of(name, name), "single", name,
                         name, name, List.of(new PlacementAnswer.Version(name, now, null, name, null),
@@ -92,7 +93,7 @@ class HostileNamesTest {
                                 name, now, null, name),
                         new HistoryAnswer.Proof("whole", now, name, now, null), null, null, null, null, null,
                         List.of(new ExpiredAnswer.Expired(name, name, 5, false, now, now, name, name)), name, null),
-                true, PLACES, Map.of())));
+                true, PLACES, Map.of()), new Deletion(null)));
         String gone = page(out -> JtegoneGenerated.render(out, null, VISIT, new Gone("photos", name,
                 new HistoryAnswer(null, null, null, null, null, null, new HistoryAnswer.Deleted(name, now, name, name),
                         List.of(), name, null),

@@ -8,6 +8,7 @@ import java.util.Map;
 import gg.jte.generated.precompiled.objects.JteobjectGenerated;
 import io.spillway.admin.HistoryAnswer;
 import io.spillway.admin.PlacementAnswer;
+import io.spillway.dashboard.objects.Deletion;
 import io.spillway.dashboard.objects.ObjectPages.Explained;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +23,8 @@ class ObjectPageTest {
                         null, List.of(), List.of()),
                 new HistoryAnswer(null, proof, stays, null, null, null, null, List.of(), null, null), true,
                 new Places(List.of("cold")), Map.of());
-        return HostileNamesTest.page(out -> JteobjectGenerated.render(out, null, HostileNamesTest.VISIT, object));
+        return HostileNamesTest
+                .page(out -> JteobjectGenerated.render(out, null, HostileNamesTest.VISIT, object, new Deletion(null)));
     }
 
     @Test

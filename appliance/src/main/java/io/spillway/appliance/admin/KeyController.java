@@ -162,8 +162,9 @@ public class KeyController {
         return clock.instant().plus(length);
     }
 
-    private static NewKeyAnswer toNewKeyAnswer(AccessKey key) {
-        return new NewKeyAnswer(key.account().toString(), key.id(), key.secret().reveal(), key.rights().toString());
+    private NewKeyAnswer toNewKeyAnswer(AccessKey key) {
+        return new NewKeyAnswer(key.account().toString(), key.id(), key.secret().reveal(), key.rights().toString(),
+                findOtherOwner(key.account(), key.rights()));
     }
 
     private KeyAnswer toAnswer(KeyEntry entry) {
@@ -171,8 +172,12 @@ public class KeyController {
                 entry.created().toString(), entry.validUntil().map(Instant::toString).orElse(null),
                 entry.validUntil().filter(end -> !clock.instant().isBefore(end)).isEmpty(),
                 scanners.isMarked(entry.account(), entry.id()),
-                entry.rights().container().flatMap(this::findOwner).filter(owner -> !owner.equals(entry.account()))
-                        .map(AccountName::toString).orElse(null));
+                findOtherOwner(entry.account(), entry.rights()));
+    }
+
+    private @Nullable String findOtherOwner(AccountName account, KeyRights rights) {
+        return rights.container().flatMap(this::findOwner).filter(owner -> !owner.equals(account))
+                .map(AccountName::toString).orElse(null);
     }
 
     private Optional<AccountName> findOwner(ContainerName bucket) {

@@ -94,10 +94,11 @@ public class QuotaController {
     @Get("/usage")
     @Needs(Role.VIEWER)
     List<UsageAnswer> usage() {
-        Optional<Map<ContainerName, Map<String, Long>>> removalKeyword = tierStatistics.latest().map(Count::buckets);
+        Optional<Count> count = tierStatistics.latest();
         return quotas.usages().stream()
                 .filter(bucket -> RequestNamespace.contains(bucket.account()))
-                .map(bucket -> toAnswer(bucket, removalKeyword.map(all -> all.getOrDefault(bucket.bucket(), Map.of()))))
+                .map(bucket -> toAnswer(bucket, count.map(all -> all.buckets().getOrDefault(bucket.bucket(), Map.of())),
+                        count.map(all -> all.lostBytesByBucket().get(bucket.bucket())).orElse(0L)))
                 .toList();
     }
 
@@ -105,13 +106,13 @@ public class QuotaController {
     @Post("/usage/recounts")
     @Needs(Role.OPERATOR)
     List<UsageAnswer> recount() throws ObjectStoreException {
-        return quotas.recount().stream().map(wrong -> toAnswer(wrong, Optional.of(Map.of()))).toList();
+        return quotas.recount().stream().map(wrong -> toAnswer(wrong, Optional.of(Map.of()), 0)).toList();
     }
 
-    private static UsageAnswer toAnswer(BucketUsage bucket, Optional<Map<String, Long>> onlyInTargets) {
+    private static UsageAnswer toAnswer(BucketUsage bucket, Optional<Map<String, Long>> onlyInTargets, long lostBytes) {
         Usage usage = bucket.usage();
         return new UsageAnswer(bucket.account().value(), bucket.bucket().value(), usage.objects(), usage.bytes(),
-                usage.former(), usage.formerBytes(), onlyInTargets.orElse(null));
+                usage.former(), usage.formerBytes(), onlyInTargets.orElse(null), lostBytes);
     }
 
     /**

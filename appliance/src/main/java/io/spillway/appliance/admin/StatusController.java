@@ -91,7 +91,7 @@ public class StatusController {
         List<AlarmNotice> shown = alarms.isEmpty()
                 ? engine.alarmCollector().unlessRootLeader().stream().map(AlarmNotice::of).toList()
                 : alarms;
-        long lost = count.map(counted -> counted.lostBytesByNamespace().getOrDefault(RequestNamespace.current(), 0L))
+        long lost = count.map(counted -> counted.lostBytes(RequestNamespace.current()))
                 .orElse(0L);
         long away = count.stream().flatMap(counted -> counted.targets().entrySet().stream())
                 .filter(target -> RequestNamespace.contains(target.getKey())).map(Map.Entry::getValue)

@@ -232,7 +232,7 @@ public final class StateMetrics {
                             : sources.directory().resolveSibling(".")).getUsableSpace()));
             long silent = status.nodes().stream().filter(ClusterView.NodeReport::isSilent).count();
             up.put(Tags.empty(),
-                    (silent == 0 || 2 * silent < status.nodes().size()) && !status.lacksQuorumDuringCopy() ? 1 : 0);
+                    (silent == 0 || 2 * silent < status.nodes().size()) && !status.lacksQuorum() ? 1 : 0);
         } catch (ObjectStoreException | IOException _) {
             up.put(Tags.empty(), 0);
         }

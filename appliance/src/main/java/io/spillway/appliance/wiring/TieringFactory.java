@@ -169,6 +169,6 @@ final class TieringFactory {
     @Singleton
     ObjectHistory history(PolicyRegistry policies, TieringEngine engine) {
         return new ObjectHistory(directory, directory.candidates(), directory.transitions(), directory.remoteObjects(),
-                policies, engine, clock);
+                directory.history(), policies, engine, clock);
     }
 }

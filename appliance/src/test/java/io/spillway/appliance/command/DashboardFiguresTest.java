@@ -77,6 +77,7 @@ class DashboardFiguresTest {
                 episode.run();
             }
             replicateSlowly();
+            restoreWithoutTheDisks();
             loseThePacks();
         }
     }
@@ -273,6 +274,25 @@ class DashboardFiguresTest {
             await("the end of replication", () -> {
                 assertThat(site.text("/sites")).contains("No bucket is replicated");
                 assertThat(site.text("/protection")).contains("notes Unprotected", "All that is not tiered");
+            });
+        }
+    }
+
+    /** Objects that were neither tiered nor small enough for the backup are listed, but are on no disk. */
+    private void restoreWithoutTheDisks() throws Exception {
+        site.succeed("backup", "--to", "cold");
+        long lost = DisasterScenario.answer(CommandRun.of("backup", "restore", "--read-only", "--from", "cold",
+                "--type", "directory", "--path", folder.resolve("cold"), "--recovery-key", folder.resolve("recovery"),
+                "--data", folder.resolve("restored"), "--yes", "--json")).lostBytes();
+        long local = sum("", object -> !object.tiered) - lost;
+        assertThat(lost).isPositive();
+        try (var restored = new DashboardSite(folder.resolve("restored"))) {
+            await("a restore", () -> {
+                assertThat(restored.call(ClusterCalls.status()).bytesHere()).isEqualTo(local);
+                for (String page : List.of("/", "/usage")) {
+                    assertThat(restored.text(page)).contains("Local " + Words.size(local), "Lost " + Words.size(lost));
+                }
+                assertThat(restored.succeed("bucket", "usage")).contains("LOST");
             });
         }
     }

@@ -110,7 +110,7 @@ class RestoreCommandTest {
             TierStatistics.Count count = node.routes().census().latest().orElseThrow();
             assertThat(count.lostObjects()).isEqualTo(1);
             assertThat(count.lostBytes()).isEqualTo(100_000);
-            assertThat(count.lostBytesByNamespace()).containsOnlyKeys(NamespaceName.DEFAULT);
+            assertThat(count.lostBytes(NamespaceName.DEFAULT)).isEqualTo(100_000);
 
             node.put("raw-1", "only here", new byte[10]);
         }

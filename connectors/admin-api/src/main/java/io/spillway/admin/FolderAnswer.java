@@ -14,10 +14,20 @@ import org.jspecify.annotations.Nullable;
  * @param storagePolicy the bucket's own; null for the default
  * @param cursor continues the listing; empty at the end
  * @param sizes by folder; null unless they were asked for, and the caller may list all levels
+ * @param keeping null from a node of an earlier release
  */
 @Serdeable
 public record FolderAnswer(String account, @Nullable String storagePolicy, List<String> folders,
-        List<FolderEntry> objects, String cursor, @Nullable Map<String, FolderSize> sizes) {
+        List<FolderEntry> objects, String cursor, @Nullable Map<String, FolderSize> sizes, @Nullable Keeping keeping) {
+    /**
+     * What the bucket keeps of deleted objects.
+     *
+     * @param versioning {@code off}, {@code enabled} or {@code suspended}
+     * @param historySeconds zero without a history
+     */
+    @Serdeable
+    public record Keeping(String versioning, boolean objectLock, long historySeconds) {}
+
     /**
      * The current objects of a folder and its subfolders.
      *

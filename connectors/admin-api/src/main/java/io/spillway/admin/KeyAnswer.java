@@ -15,14 +15,22 @@ public record KeyAnswer(String account, String accessKeyId, String rights, Strin
         boolean works, boolean scanner, @Nullable String bucketOwner) {
     /** Describes the key's permissions, with what limits them further. */
     public String describeRights() {
-        return rights + (scanner ? "; scanner" : "") + (bucketOwner == null
-                ? ""
-                : "; no access unless the bucket's owner, account " + bucketOwner + ", grants it");
+        return rights + (scanner ? "; scanner" : "") + (bucketOwner == null ? "" : "; " + describeLack(bucketOwner));
+    }
+
+    private static String describeLack(String bucketOwner) {
+        return "no access unless the bucket's owner, account " + bucketOwner + ", grants it";
     }
 
     /** An access key that was just made; its secret is shown this once. */
     @Serdeable
-    public record NewKeyAnswer(String account, String accessKeyId, String secretAccessKey, @Nullable String rights) {
+    public record NewKeyAnswer(String account, String accessKeyId, String secretAccessKey, @Nullable String rights,
+            @Nullable String bucketOwner) {
+        /** Says why the key may not work, or returns an empty string. */
+        public String warning() {
+            return bucketOwner == null ? "" : "It has " + describeLack(bucketOwner) + ".";
+        }
+
         @Override
         public String toString() {
             return "key " + accessKeyId + " of account " + account;

@@ -14,10 +14,11 @@ import org.jspecify.annotations.Nullable;
  * @param objects current ones
  * @param oldVersions versions that are not current, and delete markers
  * @param onlyInTargets bytes of all versions that are not here any more, by target; null until they are counted first
+ * @param lostBytes of the versions whose data was lost with a former node
  */
 @Serdeable
 public record UsageAnswer(String account, String bucket, long objects, long bytes, long oldVersions, long oldBytes,
-        @Nullable Map<String, Long> onlyInTargets) {
+        @Nullable Map<String, Long> onlyInTargets, long lostBytes) {
     /** The bucket name of a row that totals all buckets. */
     public static final String ALL = "(all)";
 
@@ -25,7 +26,7 @@ public record UsageAnswer(String account, String bucket, long objects, long byte
     public static List<UsageAnswer> byAccount(List<UsageAnswer> buckets) {
         Map<String, UsageAnswer> accounts = new TreeMap<>();
         buckets.forEach(bucket -> accounts.merge(bucket.account(), bucket.plus(
-                new UsageAnswer(bucket.account(), ALL, 0, 0, 0, 0, Map.of())), UsageAnswer::plus));
+                new UsageAnswer(bucket.account(), ALL, 0, 0, 0, 0, Map.of(), 0)), UsageAnswer::plus));
         return List.copyOf(accounts.values());
     }
 
@@ -37,6 +38,6 @@ public record UsageAnswer(String account, String bucket, long objects, long byte
             other.onlyInTargets.forEach((target, more) -> targets.merge(target, more, Long::sum));
         }
         return new UsageAnswer(account, ALL, objects + other.objects, bytes + other.bytes,
-                oldVersions + other.oldVersions, oldBytes + other.oldBytes, targets);
+                oldVersions + other.oldVersions, oldBytes + other.oldBytes, targets, lostBytes + other.lostBytes);
     }
 }

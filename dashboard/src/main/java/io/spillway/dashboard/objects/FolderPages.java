@@ -76,7 +76,10 @@ public class FolderPages {
         Listing listing = folder.isFlat()
                 ? new Listing(folder, null, new Places(List.of()), "")
                 : list(visit, folder, "quick");
-        return Visit.renderHtml(out -> JtebucketGenerated.render(out, null, visit, listing));
+        Deletion deletion = listing.page() == null
+                ? Deletion.of(visit, bucket, folder.prefix())
+                : new Deletion(listing.page().keeping());
+        return Visit.renderHtml(out -> JtebucketGenerated.render(out, null, visit, listing, deletion));
     }
 
     @Get("/rows")

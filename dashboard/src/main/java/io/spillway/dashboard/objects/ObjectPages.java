@@ -107,7 +107,8 @@ public class ObjectPages {
         Explained object = new Explained(placement, history, version == null, Places.of(all),
                 all.stream().filter(target -> target.state() != TargetState.IN_SERVICE)
                         .collect(Collectors.toMap(TargetAnswer::name, TargetAnswer::describeState)));
-        return Visit.renderHtml(out -> JteobjectGenerated.render(out, null, visit, object));
+        Deletion deletion = Deletion.of(visit, bucket, key);
+        return Visit.renderHtml(out -> JteobjectGenerated.render(out, null, visit, object, deletion));
     }
 
     /** Shows what S3 listings tell the tenant, and nothing about tiering. */
@@ -115,7 +116,8 @@ public class ObjectPages {
             throws UnreachableException, RefusedException {
         List<FolderAnswer.FolderEntry> versions = listEntriesOfKey(visit, link, "versions");
         List<FolderAnswer.FolderEntry> known = versions.isEmpty() ? listEntriesOfKey(visit, link, "folder") : versions;
-        return Visit.renderHtml(out -> JtetenantObjectGenerated.render(out, null, visit, link, known));
+        Deletion deletion = Deletion.of(visit, link.bucket(), link.key());
+        return Visit.renderHtml(out -> JtetenantObjectGenerated.render(out, null, visit, link, known, deletion));
     }
 
     private static List<FolderAnswer.FolderEntry> listEntriesOfKey(Visit visit, ObjectLink link, String view)

@@ -82,7 +82,7 @@ public class IdentityPages {
             throws UnreachableException, RefusedException {
         UserKey key = PageAccess.currentVisit(request).call(IamCalls.createKey(account, user));
         return Visit.renderHtml(out -> JtesecretGenerated.render(out, null, "Key " + key.accessKeyId() + " of " + user,
-                "Secret access key", key.secretAccessKey())).header("HX-Trigger", "keys-changed");
+                "Secret access key", key.secretAccessKey(), "")).header("HX-Trigger", "keys-changed");
     }
 
     @Post("/iam/{account}/users/{user}/keys/{id}/delete")

@@ -179,7 +179,8 @@ public final class KeyCommand extends ConsoleCommand {
                 [%s]
                 aws_access_key_id = %s
                 aws_secret_access_key = %s
-                """.formatted(key.account(), key.accessKeyId(), key.secretAccessKey());
+                """.formatted(key.account(), key.accessKeyId(), key.secretAccessKey())
+                + (key.warning().isEmpty() ? "" : "# " + key.warning() + "\n");
     }
 
     private static String format(KeyAnswer[] keys) {

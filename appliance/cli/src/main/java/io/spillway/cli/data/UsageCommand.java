@@ -1,8 +1,10 @@
 package io.spillway.cli.data;
 
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.UsageAnswer;
@@ -48,19 +50,21 @@ public final class UsageCommand extends ClientCommand {
     }
 
     private static String table(List<UsageAnswer> rows) {
+        boolean anyLost = rows.stream().anyMatch(row -> row.lostBytes() > 0);
         TextTable table = new TextTable("ACCOUNT", "BUCKET", "OBJECTS", "BYTES", "OLD VERSIONS", "OLD BYTES",
-                "IN TARGETS ONLY");
+                "IN TARGETS ONLY" + (anyLost ? ", OR LOST" : ""));
         for (UsageAnswer row : rows) {
             table.add(row.account(), row.bucket(), row.objects(), formatSignedSize(row.bytes()), row.oldVersions(),
-                    formatSignedSize(row.oldBytes()), formatTieredBytes(row));
+                    formatSignedSize(row.oldBytes()), formatBytesElsewhere(row));
         }
         return table.toString();
     }
 
-    private static String formatTieredBytes(UsageAnswer row) {
+    private static String formatBytesElsewhere(UsageAnswer row) {
         return row.onlyInTargets() == null
                 ? "not counted yet"
-                : new TreeMap<>(row.onlyInTargets()).entrySet().stream()
+                : Stream.concat(new TreeMap<>(row.onlyInTargets()).entrySet().stream(),
+                        Stream.of(Map.entry("(lost)", row.lostBytes())).filter(lost -> lost.getValue() > 0))
                         .map(in -> in.getKey() + " " + formatSignedSize(in.getValue()))
                         .collect(Collectors.joining(", "));
     }

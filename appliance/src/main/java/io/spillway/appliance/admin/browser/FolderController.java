@@ -126,6 +126,7 @@ public class FolderController {
                             ? null
                             : history.locate(index, row.key()).map(BucketController::toAnswer).orElse(null)));
         }
+        ObjectHistory.Keeping keeping = history.keeping(index);
         return new FolderAnswer(index.bucket().account().value(),
                 index.bucket().storagePolicy().map(Object::toString).orElse(null), page.folders(), objects,
                 page.cursor(),
@@ -134,7 +135,9 @@ public class FolderController {
                                 "list-type=2&encoding-type=url&max-keys=1&prefix="
                                         + AdminClient.encode(request.prefix()))
                                                 ? null
-                                                : computeFolderSizes(caller, index, page.folders(), sizes));
+                                                : computeFolderSizes(caller, index, page.folders(), sizes),
+                new FolderAnswer.Keeping(keeping.versioning().name().toLowerCase(Locale.ROOT), keeping.objectLock(),
+                        keeping.history().toSeconds()));
     }
 
     private Map<String, FolderAnswer.FolderSize> computeFolderSizes(HttpRequest<?> caller, BucketIndex index,

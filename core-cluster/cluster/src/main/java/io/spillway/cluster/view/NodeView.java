@@ -201,15 +201,23 @@ public final class NodeView implements ClusterView {
         }
     }
 
-    /** A copying member answers, so the alarms for unreachable nodes do not show this outage. */
+    /** The alarms of unreachable nodes are only warnings, and a copying member has none, because it answers. */
     private Optional<Alarm> stoppedRoot() {
-        Optional<NodeId> copying = directory.groups().copiesBlockingQuorum(conscience::isReachable).stream()
-                .findFirst();
+        GroupMap map = directory.groups().map();
+        List<NodeId> nodes = conscience.nodeScores().stream().map(node -> node.node()).toList();
+        long reachable = nodes.stream().filter(conscience::isReachable).count();
+        boolean lost = map.exists()
+                ? map.tolerableNodeFailures(map.group(GroupMap.ROOT_GROUP),
+                        node -> conscience.isReachable(GroupMember.nodeOf(node))) < 0
+                : reachable < nodes.size() && 2 * reachable <= nodes.size();
+        Optional<String> cause = directory.groups().copiesBlockingQuorum(conscience::isReachable).stream().findFirst()
+                .map(node -> "node " + node + " does not vote until it has copied the metadata, so there is no quorum."
+                        + " Start the nodes that are down, and do not remove any")
+                .or(() -> Optional.of("this node reaches only " + reachable + " of " + nodes.size()
+                        + " nodes. If the others are lost: spillway cluster recover").filter(_ -> lost));
         Instant since = rootStoppedSince.orElseGet(directory::time);
-        rootStoppedSince = copying.map(_ -> since);
-        return copying.map(node -> new Alarm(AlarmKind.CLUSTER_QUORUM.of(), "node " + node
-                + " does not vote until it has copied the metadata, so there is no quorum. Start the nodes that are"
-                + " down, and do not remove any", since, 1));
+        rootStoppedSince = cause.map(_ -> since);
+        return cause.map(why -> new Alarm(AlarmKind.CLUSTER_QUORUM.of(), why, since, 1));
     }
 
     private Stream<Alarm> stoppedGroups() {

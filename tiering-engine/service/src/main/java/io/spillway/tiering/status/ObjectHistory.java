@@ -1,6 +1,7 @@
 package io.spillway.tiering.status;
 
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,10 +12,12 @@ import java.util.TreeMap;
 import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectReader.DeleteMarker;
 import io.spillway.cluster.api.object.ObjectReader.ListRequest;
 import io.spillway.cluster.api.object.ObjectReader.VersionListRequest;
@@ -69,16 +72,18 @@ public final class ObjectHistory {
     private final Candidates candidates;
     private final Transitions transitions;
     private final RemoteObjects objects;
+    private final History histories;
     private final PolicyRegistry policies;
     private final TieringEngine engine;
     private final Clock clock;
 
     public ObjectHistory(Directory directory, Candidates candidates, Transitions transitions, RemoteObjects objects,
-            PolicyRegistry policies, TieringEngine engine, Clock clock) {
+            History histories, PolicyRegistry policies, TieringEngine engine, Clock clock) {
         this.directory = directory;
         this.candidates = candidates;
         this.transitions = transitions;
         this.objects = objects;
+        this.histories = histories;
         this.policies = policies;
         this.engine = engine;
         this.clock = clock;
@@ -195,6 +200,19 @@ public final class ObjectHistory {
 
     public BucketIndex index(ContainerName bucket) throws ObjectStoreException {
         return new BucketIndex(directory, bucket, clock);
+    }
+
+    /**
+     * What a bucket keeps of deleted objects.
+     *
+     * @param history zero without one
+     */
+    public record Keeping(Versioning versioning, boolean objectLock, Duration history) {}
+
+    public Keeping keeping(BucketIndex index) throws ObjectStoreException {
+        ContainerRef bucket = index.bucket().ref();
+        return new Keeping(directory.versioning(bucket), directory.objectLockSettings(bucket).isPresent(),
+                histories.state(bucket).keep());
     }
 
     /** @param bytes by target, and under the empty name those with a local copy */

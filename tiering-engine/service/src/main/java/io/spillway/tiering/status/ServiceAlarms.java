@@ -60,7 +60,7 @@ public final class ServiceAlarms implements AutoCloseable {
             } else if (node.isSilent()) {
                 int more = (status.nodes().size() - 1) / 2 - silent.size();
                 raiseIfChanged.accept(subject, "does not answer. "
-                        + (more == 0 && !status.lacksQuorumDuringCopy()
+                        + (more == 0 && !status.lacksQuorum()
                                 ? "If one more fails, nothing can be written or read until it is back"
                                 : "Nothing can be written or read until it is back")
                         + ". Start it, or if it is lost: spillway "

@@ -114,9 +114,14 @@ public final class TierStatistics {
      */
     public record Count(Instant at, Duration took, Map<String, TargetTotals> targets,
             Map<ContainerName, Map<String, Long>> buckets, Map<Share, TargetTotals> shares, long lostObjects,
-            Map<NamespaceName, Long> lostBytesByNamespace) {
+            Map<ContainerName, Long> lostBytesByBucket) {
         public long lostBytes() {
-            return lostBytesByNamespace.values().stream().mapToLong(Long::longValue).sum();
+            return lostBytesByBucket.values().stream().mapToLong(Long::longValue).sum();
+        }
+
+        public long lostBytes(NamespaceName namespace) {
+            return lostBytesByBucket.entrySet().stream().filter(lost -> lost.getKey().namespace().equals(namespace))
+                    .mapToLong(Map.Entry::getValue).sum();
         }
 
         /** Sums the data in a target, alone or as a member of a pair. */
@@ -283,12 +288,12 @@ public final class TierStatistics {
             page = candidates.containers(Optional.of(page.getLast().name()), CONTAINER_PAGE_SIZE);
         }
         long[] gone = new long[1];
-        Map<NamespaceName, Long> lostBytes = new HashMap<>();
+        Map<ContainerName, Long> lostBytes = new HashMap<>();
         try {
             LostObjectList.read(lost.list(), object -> {
                 if (isLost(object)) {
                     gone[0]++;
-                    lostBytes.merge(object.container().namespace(), object.size(), Long::sum);
+                    lostBytes.merge(object.container(), object.size(), Long::sum);
                 }
             });
         } catch (IOException | RuntimeException e) {
@@ -357,11 +362,9 @@ public final class TierStatistics {
             return;
         }
         for (TierTotals.Moves moves : expiry.setAsideMoves(container)) {
-            if (moves.group().stage() == TierTotals.Stage.RELEASED) {
-                byPolicy.computeIfAbsent(moves.group().policy(), _ -> new HashMap<>()).merge(
-                        moves.group().target().orElseThrow(),
-                        new TargetTotals(0, 0, -moves.bytes(), 0, 0, 0, 0, Optional.empty()), TargetTotals::plus);
-            }
+            byPolicy.computeIfAbsent(moves.group().policy(), _ -> new HashMap<>()).merge(
+                    moves.group().target().orElseThrow(),
+                    new TargetTotals(0, 0, -moves.bytes(), 0, 0, 0, 0, Optional.empty()), TargetTotals::plus);
         }
     }
 

@@ -84,8 +84,8 @@ public interface ClusterView {
             damages = List.copyOf(damages);
         }
 
-        /** Whether the root group has no quorum while a member is copying the metadata, and so does not vote. */
-        public boolean lacksQuorumDuringCopy() {
+        /** Whether the root group has no quorum, because members are down or are copying the metadata. */
+        public boolean lacksQuorum() {
             return damages.stream().anyMatch(damage -> damage.kind() == AlarmKind.CLUSTER_QUORUM);
         }
     }
