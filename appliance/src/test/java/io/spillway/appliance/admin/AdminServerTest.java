@@ -130,7 +130,8 @@ class AdminServerTest {
         AccessKey key = keys.list().stream().filter(entry -> entry.account().value().equals("research")).findFirst()
                 .flatMap(entry -> keys.find(entry.id())).orElseThrow();
         assertThat(response.body()).isEqualTo("{\"account\":\"research\",\"accessKeyId\":\"" + key.id()
-                + "\",\"secretAccessKey\":\"" + key.secret().reveal() + "\",\"rights\":\"read and write\"}");
+                + "\",\"secretAccessKey\":\"" + key.secret().reveal()
+                + "\",\"rights\":\"read and write\",\"bucketOwner\":null}");
         assertThat(get("/v1/keys").body())
                 .contains(
                         "{\"account\":\"research\",\"accessKeyId\":\"" + key.id() + "\",\"rights\":\"read and write\"")
