@@ -96,10 +96,11 @@ public class OverviewPage {
         }
 
         public String headline() {
-            Optional<StatusAnswer.Warning> outage = troubles().stream()
-                    .filter(alarm -> alarm.subject().equals(AlarmKind.CLUSTER_QUORUM.of().toString())).findFirst();
+            Optional<String> outage = troubles().stream()
+                    .filter(alarm -> alarm.subject().equals(AlarmKind.CLUSTER_QUORUM.of().toString()))
+                    .flatMap(alarm -> Optional.ofNullable(alarm.effect()).stream()).findFirst();
             if (outage.isPresent()) {
-                return Words.capitalize(outage.get().effect()) + ".";
+                return Words.capitalize(outage.get()) + ".";
             }
             int troubles = troubles().size();
             if (troubles > 0) {
