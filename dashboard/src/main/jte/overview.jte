@@ -103,6 +103,8 @@ aws --endpoint-url ${Shell.quote(overview.status().s3())} s3 cp holiday.jpg s3:/
 </div>
 @if(!overview.isEmpty())
 @template.part.forecast(forecast = forecast)
+@else
+<div id="forecast"></div>
 @endif
 <div id="rest" class="columns">
 @if(!overview.buckets().isEmpty())
