@@ -34,7 +34,6 @@ import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.name.AccountName;
-import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.identity.grant.NamedGrants;

@@ -1,6 +1,5 @@
 package io.spillway.transfer.folder;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,25 +14,15 @@ import io.spillway.cluster.api.object.BatchReads;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.line.meter.Wait;
 import io.spillway.line.meter.Work;
-import io.spillway.line.pace.Throttle;
-import io.spillway.transfer.Excludes;
 import io.spillway.transfer.Finding.Kind;
 import io.spillway.transfer.ItemBatch;
-import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.Transfer;
 import io.spillway.transfer.Transfer.Item;
 import io.spillway.transfer.TransferException;
-import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.TransferRequest.Option;
-import io.spillway.transfer.bucket.Bucket;
-import io.spillway.transfer.bucket.BucketWriter;
-import io.spillway.transfer.bucket.DirectImport;
-import io.spillway.transfer.bucket.DirectTargets;
-import io.spillway.transfer.bucket.Forecast;
 import io.spillway.transfer.bucket.OffloadTargets;
 import io.spillway.transfer.bucket.PacksAhead;
-import io.spillway.transfer.folder.FolderWalk.Entry;
 
 /** Files that share one page of the bucket, their syncs and one log command. */
 final class FileBatch extends ItemBatch implements PacksAhead.Packable {

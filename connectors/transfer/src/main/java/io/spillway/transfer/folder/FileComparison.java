@@ -1,41 +1,19 @@
 package io.spillway.transfer.folder;
 
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-import io.spillway.cluster.api.imports.DirectObject;
-import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.BatchReads;
-import io.spillway.cluster.api.object.ImportedAttributes;
-import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectStat;
-import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
-import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
-import io.spillway.cluster.api.object.SourceHistory;
-import io.spillway.cluster.api.object.Tags;
-import io.spillway.policy.fact.Facts;
-import io.spillway.transfer.Finding.Kind;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.Tally.Count;
-import io.spillway.transfer.Transfer;
-import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferRequest.Option;
-import io.spillway.transfer.bucket.BucketWriter;
-import io.spillway.transfer.bucket.DirectImport;
-import io.spillway.transfer.bucket.PacksAhead;
 import io.spillway.transfer.folder.FolderWalk.Entry;
 import org.jspecify.annotations.Nullable;
 

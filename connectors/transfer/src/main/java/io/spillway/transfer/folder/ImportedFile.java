@@ -5,7 +5,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +14,6 @@ import java.util.Set;
 import io.spillway.cluster.api.imports.DirectObject;
 import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.cluster.api.name.VersionId;
-import io.spillway.cluster.api.object.BatchReads;
 import io.spillway.cluster.api.object.ImportedAttributes;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectStat;
@@ -32,12 +29,10 @@ import io.spillway.transfer.Tally;
 import io.spillway.transfer.Tally.Count;
 import io.spillway.transfer.Transfer;
 import io.spillway.transfer.TransferException;
-import io.spillway.transfer.TransferRequest.Option;
 import io.spillway.transfer.bucket.BucketWriter;
 import io.spillway.transfer.bucket.DirectImport;
 import io.spillway.transfer.bucket.PacksAhead;
 import io.spillway.transfer.folder.FolderWalk.Entry;
-import org.jspecify.annotations.Nullable;
 
 /** One file of a {@link FolderImport}. It plans, copies and compares itself against the object of its key. */
 final class ImportedFile implements Transfer.Item, DirectImport.Source {
