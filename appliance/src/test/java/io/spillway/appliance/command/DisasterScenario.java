@@ -134,9 +134,10 @@ abstract class DisasterScenario {
 
     static void await(Callable<Boolean> condition) throws Exception {
         long end = System.nanoTime() + Duration.ofMinutes(3).toNanos();
-        while (!condition.call()) {
+        // Many conditions run a whole command, which takes the processor from the work that is awaited.
+        for (long pause = 20; !condition.call(); pause = Math.min(pause * 3 / 2, 500)) {
             assertThat(System.nanoTime()).isLessThan(end);
-            Thread.sleep(20);
+            Thread.sleep(pause);
         }
     }
 

@@ -133,6 +133,8 @@ public final class TierOnDisk implements AutoCloseable {
 
     private final Clock clock;
 
+    private volatile Tier routes;
+
     private TierOnDisk(AccountName account, ShutdownStack parts, ClusterNode cluster, ApplicationContext beans,
             SealedAccessKeys keys, MasterKey master, Clock clock, Path directory) {
         this.account = account;
@@ -248,6 +250,14 @@ public final class TierOnDisk implements AutoCloseable {
 
     /** What the administration's routes ask. */
     public Tier routes() {
+        // Micronaut remembers fewer lookups than these, and would search all bean definitions for each at every call.
+        if (routes == null) {
+            routes = lookUpRoutes();
+        }
+        return routes;
+    }
+
+    private Tier lookUpRoutes() {
         return new Tier(cluster.readNotes(), this::idleTriggers, cluster.store(), beans.getBean(SealedFunctions.class),
                 beans.getBean(Authenticator.class), beans.getBean(IdentityAdministration.class),
                 beans.getBean(LeakedKeys.class),

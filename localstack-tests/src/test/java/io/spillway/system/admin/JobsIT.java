@@ -10,7 +10,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.spillway.system.appliance.ApplianceCredentials;
-import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.appliance.EmbeddedAppliance;
@@ -52,7 +51,7 @@ class JobsIT {
         byte[] film = new byte[2 << 20];
         new Random(1).nextBytes(film);
         Files.write(files.resolve("film"), film);
-        try (var node = ApplianceProcess.start(Launch.on(data).with("tier.release-grace=0s"))) {
+        try (var node = EmbeddedAppliance.start(Launch.on(data).with("tier.release-grace=0s"))) {
             pausesAndResumes("repair");
             assertThat(cli.run("job limit repair 20").err()).contains("with its unit");
             assertThat(cli.refused("job cancel repair")).contains("accepts only pause, limit");

@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spillway.system.appliance.ApplianceCredentials;
-import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Bucket;
+import io.spillway.system.appliance.EmbeddedAppliance;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -27,13 +27,13 @@ class FunctionsIT {
     @TempDir
     private static Path folder;
     @AutoClose
-    private static ApplianceProcess appliance;
+    private static EmbeddedAppliance appliance;
     private static CommandLine cli;
 
     @BeforeAll
     static void start() throws Exception {
         Path data = folder.resolve("data");
-        appliance = ApplianceProcess.start(Launch.on(data));
+        appliance = EmbeddedAppliance.start(Launch.on(data));
         cli = CommandLine.of(data);
         try (var bucket = new Bucket(appliance.s3(), ApplianceCredentials.of(data), "notes")) {
             bucket.create();

@@ -77,6 +77,7 @@ class ExpiryIT extends TierScenario {
     }
 
     @Test
+    @Embedded
     void oldVersionsGoAndAnExplanationTellsOfEach() throws Exception {
         client.putBucketVersioning(put -> put.bucket(BUCKET).versioningConfiguration(
                 versioning -> versioning.status(BucketVersioningStatus.ENABLED)));
