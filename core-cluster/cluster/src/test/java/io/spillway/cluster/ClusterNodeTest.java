@@ -26,7 +26,7 @@ class ClusterNodeTest {
 
     @Nested
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-    @Tag("slow")
+    @Tag("faults") // the same contract with a second setting; most other tests store objects in chunk files
     class AllObjectsInChunkFiles extends OnANode {
         @Override
         NodeOnDisk node(NodeOnDisk node) {

@@ -22,6 +22,7 @@ import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.command.SuppliedKey;
 import io.spillway.system.function.CommandLine;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
@@ -49,6 +50,7 @@ class ResticRecoveryIT {
     private AwsCredentialsProvider credentials;
 
     @Test
+    @Tag("faults") // WriteOrderTest, CatchUpTest and RecoveryPointTest cover its steps
     void theRepositoryIsSoundAfterAFailoverAndAfterARestore() throws Exception {
         restic = run(new ProcessBuilder(Path.of("programs/restic_path.sh").toAbsolutePath().toString())).lines()
                 .toList().getLast();

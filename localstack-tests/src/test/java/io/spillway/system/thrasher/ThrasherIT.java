@@ -26,8 +26,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** The fixed seeds, or those that the properties in docs/internals/thrasher.md choose. */
 @Order(1)
 class ThrasherIT {
-    /** Eight random steps on two sites, and on three nodes. They take minutes, so CI runs only the seeds below. */
-    private static final String FIXED_SEEDS = Boolean.getBoolean("spillway.faults") ? "779,152" : "";
+    /** CI runs only the seeds of the hidden faults and of the share, because the others take minutes. */
+    private static final boolean ALL_SEEDS = Boolean.getBoolean("spillway.faults");
+    /** Eight random steps on two sites, and on three nodes. */
+    private static final String FIXED_SEEDS = ALL_SEEDS ? "779,152" : "";
     /** Its one step replicates, tiers, reads and recalls a large object across a line with faults. */
     private static final long WIDE_AREA_SEED = 1239;
     /** Given only these actions and writes, it draws these in their order. */
@@ -57,12 +59,15 @@ class ThrasherIT {
                         seed -> seed + 1);
         Stream<Plan> plans = seeds
                 .map(seed -> new Plan(seed, Integer.getInteger("thrasher.steps", minutes == 0 ? 8 : 16), without));
-        return fixed
-                ? Stream.concat(plans, Stream.of(new Plan(WIDE_AREA_SEED, 1, without),
-                        limitedTo(PROTECTION_STEPS, PROTECTION_SEED, without),
-                        limitedTo(HIDDEN_FAULTS_STEPS, HIDDEN_FAULTS_SEED, Set.of()),
-                        limitedTo(List.of("offload-share"), SHARE_SEED, Set.of())))
-                : plans;
+        if (!fixed) {
+            return plans;
+        }
+        if (ALL_SEEDS) {
+            plans = Stream.concat(plans, Stream.of(new Plan(WIDE_AREA_SEED, 1, without),
+                    limitedTo(PROTECTION_STEPS, PROTECTION_SEED, without)));
+        }
+        return Stream.concat(plans, Stream.of(limitedTo(HIDDEN_FAULTS_STEPS, HIDDEN_FAULTS_SEED, Set.of()),
+                limitedTo(List.of("offload-share"), SHARE_SEED, Set.of())));
     }
 
     private static Plan limitedTo(List<String> steps, long seed, Set<String> without) {
