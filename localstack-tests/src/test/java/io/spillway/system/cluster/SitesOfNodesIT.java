@@ -60,7 +60,6 @@ class SitesOfNodesIT {
 
     /** The site was added to a single node, to which two more came. */
     @Test
-    @Tag("faults") // SiteOfNodesTest and ThreeNodesIT cover most of it
     void theSiteThatWritesLosesTheNodeThatLeads() throws Exception {
         Launch second = Launch.on(folder.resolve("second")).with("metachunk.size=1MiB");
         try (Nodes nodes = Nodes.start(folder, 1); RunningAppliance other = EmbeddedAppliance.start(second)) {
