@@ -38,7 +38,7 @@ public final class RootCredentials {
     }
 
     /** @param stored the key that the file had at the start */
-    public record RootKey(AccessKey current, Optional<AccessKey> stored) {}
+    public record RootKey(AccessKey current, Optional<AccessKey> stored, boolean fromEnvironment) {}
 
     /** Returns the root key, creating its file at the first start. */
     public static RootKey loadOrCreate(Path dataDirectory, Map<String, String> environment,
@@ -49,7 +49,7 @@ public final class RootCredentials {
         if (kept.isEmpty()) {
             save(dataDirectory, current);
         }
-        return new RootKey(current, kept);
+        return new RootKey(current, kept, given.isPresent());
     }
 
     public static void save(Path dataDirectory, AccessKey key) throws CredentialsException {

@@ -60,12 +60,19 @@ final class AccessFactory {
             throws CredentialsException, ObjectStoreException {
         SealedAccessKeys keys = SealedAccessKeys.open(directory, directory::accessKeys, master, clock,
                 root.key().current().id());
-        if (root.key().stored().equals(Optional.of(root.key().current()))) {
+        if (root.key().stored().equals(Optional.of(root.key().current())) && !wasInterrupted(root.key(), keys)) {
             registerRootKey(root.key().current(), keys);
         } else {
             replaceRootKey(root, keys.roots());
         }
         return keys;
+    }
+
+    /** A first start writes the file before it replaces the secret of a backup, and may have been killed in between. */
+    private static boolean wasInterrupted(RootCredentials.RootKey root, SealedAccessKeys keys) {
+        AccessKey given = root.current();
+        return root.fromEnvironment()
+                && keys.find(given.id()).filter(known -> !known.secret().equals(given.secret())).isPresent();
     }
 
     /** Returns the audit entry that {@link #accessKeys} has written, before the other nodes could get it. */

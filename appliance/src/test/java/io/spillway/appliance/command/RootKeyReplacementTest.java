@@ -9,11 +9,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
+import io.spillway.appliance.credentials.RootCredentials;
 import io.spillway.cluster.api.FreePorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -124,23 +127,33 @@ class RootKeyReplacementTest {
         }
     }
 
-    @Test
-    void aNewSecretReplacesTheOneOfAnOlderBackup() throws Exception {
+    /** A first start that is killed may leave the file with the new secret, and nothing else. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewSecretReplacesTheOneOfAnOlderBackup(boolean afterAKilledStart) throws Exception {
         try (Scene lost = start("lost", LEAKED)) {
             lost.must("target add cold --type directory --encryption off --path @/cold");
             lost.await("backup --to cold");
         }
-        try (Scene restored = restore(NEW_SECRET)) {
+        restoreFiles();
+        if (afterAKilledStart) {
+            var _ = RootCredentials.loadOrCreate(folder.resolve("restored/data"), NEW_SECRET.environment(), () -> null);
+        }
+        try (Scene restored = start("restored", NEW_SECRET)) {
             assertThat(LEAKED.worksAt(restored)).isFalse();
             assertThat(NEW_SECRET.worksAt(restored)).isTrue();
         }
     }
 
     private Scene restore(Key key) throws Exception {
+        restoreFiles();
+        return start("restored", key);
+    }
+
+    private void restoreFiles() throws Exception {
         var _ = DisasterScenario.answer(CommandRun.of("backup", "restore", "--from", "cold", "--type", "directory",
                 "--path", folder.resolve("lost/cold"), "--master-key", folder.resolve("lost/data/master.key"),
                 "--data", folder.resolve("restored/data"), "--yes", "--json"));
-        return start("restored", key);
     }
 
     private Scene start(String name, Key key) throws Exception {

@@ -18,9 +18,9 @@ import io.spillway.gateway.s3.request.RequestHead;
 final class AccessLogRecord {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("'['dd/MMM/uuuu:HH:mm:ss Z']'", Locale.US)
             .withZone(ZoneOffset.UTC);
-    /** These parameters would let a reader of the log replay a presigned URL, or learn a customer's key. */
+    /** These parameters would let a reader of the log replay a presigned URL, pose as an operator, or learn a customer's key. */
     private static final Pattern SECRET = Pattern
-            .compile("(?i)(signature|temp_url_sig|security-token|customer-key)=[^&]*");
+            .compile("(?i)(signature|temp_url_sig|security-token|customer-key|x-operator)=[^&]*");
     private static final Pattern UNSAFE = Pattern.compile("[^ -~]|[\"\\\\]");
     private static final String NONE = "-";
 
