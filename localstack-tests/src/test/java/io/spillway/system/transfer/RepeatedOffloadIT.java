@@ -1,6 +1,7 @@
 package io.spillway.system.transfer;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -18,6 +19,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.EmbeddedAppliance;
+import io.spillway.system.appliance.Poll;
 import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.command.SuppliedKey;
@@ -201,6 +203,64 @@ class RepeatedOffloadIT {
         try (Stream<Path> files = Files.walk(home.resolve("cold"))) {
             return files.filter(file -> file.toString().endsWith(".pack.object")).collect(Collectors.toSet());
         }
+    }
+
+    @Test
+    void anAclThatIsSetWhileTheContentsAreComparedIsCopied() throws Exception {
+        Path file = oldFile(share, "d/large", 2 << 20);
+        run("import", "race");
+        apply(Change.CHANGE_TIME_ALONE, "race", "d/large");
+        JsonNode started = operator.ask("bucket", "import", share, "race", "--rate", "100KB");
+        assertThat(started.at("/plan/notes").toString()).contains("1 unchanged file has a new change time");
+        Poll.awaitThat("the read", Operator.SOON, () -> isOpenInThisProcess(file));
+
+        apply(Change.ACL, "race", "d/large");
+        operator.ask("job", "limit", Operator.id(started), "1GB");
+        operator.run("job", "wait", Operator.id(started));
+        run("import", "race");
+
+        assertExportEqualsShare(operator, "race");
+    }
+
+    @Test
+    void thePlanAnnouncesTheLockOfAHiddenRewrite() throws Exception {
+        oldFile(share, "d/file", SIZE);
+        s3.createBucket(bucket -> bucket.bucket("locked").objectLockEnabledForBucket(true));
+        s3.putObjectLockConfiguration(put -> put.bucket("locked").objectLockConfiguration(lock -> lock
+                .objectLockEnabled("Enabled")
+                .rule(rule -> rule.defaultRetention(it -> it.mode("COMPLIANCE").days(1)))));
+        run("import", "locked");
+
+        apply(Change.HIDDEN_REWRITE, "locked", "d/file");
+
+        assertThat(operator.refusal("bucket", "import", share, "locked", "--wait")).contains("Add --yes");
+    }
+
+    private static boolean isOpenInThisProcess(Path file) {
+        try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
+            return descriptors.anyMatch(descriptor -> {
+                try {
+                    return Files.isSameFile(descriptor, file);
+                } catch (IOException _) {
+                    // The descriptor was closed meanwhile.
+                    return false;
+                }
+            });
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void aRunThatReadsEverythingBackAsksOnceForEachPartOfAPack() throws Exception {
+        fillShare(FILES);
+        operator.apply("checked", OLD);
+        run("offload", "checked");
+        double before = operator.metric(appliance, "spillway_target_calls_total");
+
+        operator.ask("bucket", "offload", share, "checked", "--wait", "--checksum");
+
+        assertThat(operator.metric(appliance, "spillway_target_calls_total") - before).isLessThan(FILES / 5.0);
     }
 
     @Test

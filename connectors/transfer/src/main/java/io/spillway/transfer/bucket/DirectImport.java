@@ -94,7 +94,7 @@ public record DirectImport(TransferRequest request, Forecast forecast, BucketWri
 
     public List<Transfer.Notice> describePlan(Tally plan) {
         return findMoves(plan).keySet().stream()
-                .map(move -> new Transfer.Notice("New small files that are due go straight to target "
+                .map(move -> new Transfer.Notice("Small files that are due go straight to target "
                         + move.target().orElseThrow() + ", at the speed of its connection and without a local copy."
                         + " To store them locally first, pause policy " + move.policy() + ".", false))
                 .distinct().toList();

@@ -33,6 +33,8 @@ final class FileComparison {
     private boolean intact;
     /** The attributes that were last read from the file. */
     private @Nullable FileAttributes attributes;
+    /** False once the file has changed since the walk, whose status and attributes then prove nothing. */
+    private boolean trustsWalk = true;
     private Instant knownRead = Instant.EPOCH;
     private Optional<String> onlyTarget = Optional.empty();
 
@@ -52,6 +54,12 @@ final class FileComparison {
 
     Optional<String> onlyTarget() {
         return onlyTarget;
+    }
+
+    void forgetWalk() {
+        trustsWalk = false;
+        untouched = false;
+        attributes = null;
     }
 
     void setAttributes(FileAttributes read) {
@@ -90,7 +98,7 @@ final class FileComparison {
      * time shows that it has got none since. A job checks its own objects in full, as the clock of a file system is coarse.
      */
     private boolean isUntouchedAndPlain(ObjectStat stat) {
-        return job.hasChangeTimes() && ChangeTimes.isRecorded(entry.status(), stat)
+        return trustsWalk && job.hasChangeTimes() && ChangeTimes.isRecorded(entry.status(), stat)
                 && job.isPlain(stat) && !job.writer.isWrittenByThisJob(stat);
     }
 
@@ -98,7 +106,7 @@ final class FileComparison {
         if (attributes == null && untouched) {
             attributes = FileAttributes.PLAIN;
         } else if (attributes == null) {
-            attributes = FileAttributes.of(entry.status(), entry.attributes().isPresent()
+            attributes = FileAttributes.of(entry.status(), trustsWalk && entry.attributes().isPresent()
                     ? entry.attributes().get()
                     : job.tree.readAttributes(entry.name(), entry.status()), key);
         }
@@ -136,7 +144,7 @@ final class FileComparison {
             return Optional.of("size");
         }
         // Most files of a repeated job end here, without any text being parsed.
-        if (file.equals(entry.status()) && untouched && !object.modified().isAfter(lastModified(file))
+        if (untouched && !object.modified().isAfter(lastModified(file))
                 && FileMetadata.matchesFile(object.attributes().metadata(), file)) {
             return Optional.empty();
         }

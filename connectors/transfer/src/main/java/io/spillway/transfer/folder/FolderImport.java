@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
@@ -12,6 +13,7 @@ import io.spillway.cluster.api.object.ImportedAttributes;
 import io.spillway.cluster.api.object.ObjectFilters;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.text.Plural;
 import io.spillway.line.pace.Throttle;
 import io.spillway.transfer.Excludes;
 import io.spillway.transfer.Finding.Kind;
@@ -48,6 +50,8 @@ public final class FolderImport implements Transfer {
     final FileTree tree;
     final DirectImport direct;
     final ReadEvidence reads;
+    /** The planned files that differ from their objects only in their change times. */
+    final LongAdder touched = new LongAdder();
     private final KeptWalk kept;
     /** Each walk reads it again. */
     private volatile TopFolder topFolder = TopFolder.UNKNOWN;
@@ -217,7 +221,7 @@ public final class FolderImport implements Transfer {
 
     /** Returns the batches of a plan, which leave their results in the job's {@link KeptWalk}. */
     public Items keepingWalk(Items entries, String after) {
-        kept.begin(/* isWhole= */ after.isEmpty());
+        kept.begin(/* isWanted= */ after.isEmpty() && !request.has(Option.CHECKSUM));
         Items batches = ItemBatch.group(entries, BATCH_FILES,
                 members -> new FileBatch(this, members, Optional.of(kept.nextPart())));
         return () -> batches.next().or(() -> {
@@ -262,13 +266,18 @@ public final class FolderImport implements Transfer {
         return Stream.concat(direct.describePlan(plan).stream(), describeComparison(plan).stream()).toList();
     }
 
-    /** Says what a job cannot find out about the files that seem unchanged. */
+    /** Says what the plan cannot know about the files that seem unchanged. */
     public List<Notice> describeComparison(Tally plan) {
-        return plan.get(Tally.Count.UNCHANGED).objects() > 0 && !request.has(Option.CHECKSUM)
-                && !hasChangeTimes
-                        ? List.of(new Notice("SMB gives no reliable change times, so a rewrite that keeps a file's size"
-                                + " and modification time goes unnoticed. Add --checksum to compare contents.", false))
-                        : List.of();
+        List<Notice> notices = new ArrayList<>();
+        if (touched.sum() > 0) {
+            notices.add(new Notice(Plural.count(touched.sum(), "unchanged file", "has", "have")
+                    + " a new change time. The job reads each, and copies it if its contents differ.", false));
+        }
+        if (plan.get(Tally.Count.UNCHANGED).objects() > 0 && !request.has(Option.CHECKSUM) && !hasChangeTimes) {
+            notices.add(new Notice("SMB gives no reliable change times, so a rewrite that keeps a file's size and"
+                    + " modification time goes unnoticed. Add --checksum to compare contents.", false));
+        }
+        return notices;
     }
 
     /** Fails the attempt if the share is unmounted, instead of reporting each file as a failure. */

@@ -123,30 +123,33 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
         if (comparison.isUpToDate(file)) {
             matchedByPlan = tally.findings().size() == earlierFindings;
             tally.add(Count.UNCHANGED, file.length());
+            if (comparison.isNewOrTouched()) {
+                // The copy replaces the object if the contents differ.
+                job.touched.increment();
+                planReplacement(file, tally);
+            }
         } else if (object().isPresent() && comparison.shouldKeepExisting(object().get(), file)) {
             reportKept(tally, object().get());
         } else {
             tally.add(object().isPresent() ? Count.CHANGED : Count.NEW, file.length());
-            job.forecast.locks().planNew(ObjectLock.NONE, FileComparison.lastModified(file));
-            if (job.forecast.hasPolicies()) {
-                previewRules(file, tally);
+            planReplacement(file, tally);
+            offloadMove.ifPresent(move -> tally.add(move, new Tally.Amount(1, file.length())));
+            if (job.forecast.hasPolicies() && job.request.offload().isEmpty()) {
+                job.forecast.count(facts().withTags(tags(object()).pairs()), tally);
             }
         }
     }
 
-    private void previewRules(FileStatus file, Tally tally) throws ObjectStoreException {
-        if (object().isPresent()) {
+    /** Announces the lock of a new version, and the expiry of the one that it replaces. */
+    private void planReplacement(FileStatus file, Tally tally) throws ObjectStoreException {
+        Instant modified = FileComparison.lastModified(file);
+        job.forecast.locks().planNew(ObjectLock.NONE, modified);
+        if (job.forecast.hasPolicies() && object().isPresent()) {
             comparison.reloadObject();
-        }
-        offloadMove.ifPresent(move -> tally.add(move, new Tally.Amount(1, file.length())));
-        if (job.request.offload().isEmpty()) {
-            job.forecast.count(facts().withTags(tags(object()).pairs()), tally);
-        }
-        if (object().isPresent()) {
-            job.bucket
-                    .factsWhenNoncurrent(object().get(), FileComparison.lastModified(file),
-                            job.forecast.clock().instant())
-                    .filter(job.forecast::expires).ifPresent(facts -> job.forecast.count(facts, tally));
+            if (object().isPresent()) {
+                job.bucket.factsWhenNoncurrent(object().get(), modified, job.forecast.clock().instant())
+                        .filter(job.forecast::expires).ifPresent(facts -> job.forecast.count(facts, tally));
+            }
         }
     }
 
@@ -237,6 +240,7 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
                     | ObjectStoreException.NoSuchKey _) {
                 // The file or the object has changed since it was looked at.
                 job.throttle.throwIfStopped();
+                comparison.forgetWalk();
                 comparison.reloadObject();
             } catch (FileTree.InUseException e) {
                 tally.report(Kind.UNSTABLE, name(), Posix.reason(e));
@@ -261,7 +265,8 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
         if (comparison.isUpToDate(file) && comparison.contentsMatch(object().get(), file)
                 && comparison.isReadable(object().get(), file, tally)) {
             if (ChangeTimes.hasMoved(file, object().get())) {
-                job.writer.noteChangeTime(object().get(), ChangeTimes.format(file));
+                job.writer.noteChangeTime(object().get(),
+                        ChangeTimes.format(ChangeTimes.beforeOwnRead(file, object().get()), job.tree.stat(name())));
             }
             Optional<Instant> read = findNewRead(file);
             if (read.isPresent() && !isOwnRead(file, object().get())) {
@@ -391,7 +396,8 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
     }
 
     private Optional<Instant> findNewRead(FileStatus file) {
-        return lastRead(file).filter(comparison.knownRead().plus(ObjectImports.READ_STEP)::isBefore);
+        return lastRead(ChangeTimes.beforeOwnRead(file, object().orElseThrow()))
+                .filter(comparison.knownRead().plus(ObjectImports.READ_STEP)::isBefore);
     }
 
     /**

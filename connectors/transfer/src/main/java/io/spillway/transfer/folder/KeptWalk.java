@@ -96,10 +96,10 @@ public final class KeptWalk {
         this.clock = clock;
     }
 
-    /** @param isWhole false for a plan that resumes from a checkpoint */
-    synchronized void begin(boolean isWhole) {
+    /** @param isWanted false for a plan that resumes from a checkpoint, or whose job will read every file */
+    synchronized void begin(boolean isWanted) {
         discard();
-        whole = isWhole;
+        whole = isWanted;
         targets.clear();
         readable.set(0);
     }

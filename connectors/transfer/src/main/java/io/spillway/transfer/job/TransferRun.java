@@ -138,6 +138,10 @@ final class TransferRun {
         if (progress.phase() == Phase.COPY) {
             failIfShareWasFreed();
             transfer.prepare();
+            if (job.estimate().compareTo(KeptWalk.MAX_AGE) > 0) {
+                // The plan's verdicts would be stale by the turn of the last files.
+                walk.discard();
+            }
             meter(job).setRemainingBytes(job.toCopy().bytes() - progress.of(Phase.COPY).get(Tally.Count.COPIED)
                     .bytes());
             arrived.set(progress.of(Phase.COPY).get(Tally.Count.COPIED));

@@ -40,6 +40,10 @@ class FileAttributesTest {
     private static ObjectStat importFile(FileStatus status, FileAttributes attributes, ObjectKey key) {
         var stored = new ObjectStat.ObjectAttributes(Map.of(), FileMetadata.write(attributes.narrow(status)))
                 .withSystem(ImportedAttributes.NAME, Optional.of(attributes.encode("", TopFolder.UNKNOWN, false)));
+        return objectWith(stored, key);
+    }
+
+    private static ObjectStat objectWith(ObjectStat.ObjectAttributes stored, ObjectKey key) {
         return new ObjectStat(ObjectRef.current(new ContainerName("files"), key).atVersion(VersionId.NULL),
                 Optional.empty(), 0, "", Instant.EPOCH, stored, Tags.NONE, List.of(), new StoragePolicyName("SINGLE"),
                 ObjectStat.STANDARD, List.of(), ObjectLock.NONE);
@@ -90,6 +94,22 @@ class FileAttributesTest {
         assertThat(FileAttributes.storedIn(object).orElseThrow().fields()).containsAllEntriesOf(attributes.fields());
         assertThat(attributes.omitsAcls()).isTrue();
         assertThat(attributes.xattrs()).containsOnlyKeys("user.a");
+    }
+
+    @Test
+    void theReadOfAComparisonDoesNotMakeAFileWarmButALaterOneDoes() {
+        var cold = new FileStatus(0100644, 1, 1, 1, Instant.EPOCH, Instant.ofEpochSecond(5, 7),
+                Instant.ofEpochSecond(9));
+        FileStatus compared = cold.withAccessTime(Instant.ofEpochSecond(100));
+        FileStatus read = cold.withAccessTime(Instant.ofEpochSecond(101));
+        ObjectStat object = objectWith(ObjectStat.ObjectAttributes.NONE.withSystem(ImportedAttributes.CHANGE_TIME,
+                Optional.of(ChangeTimes.format(cold, compared))), KEY);
+
+        assertThat(ChangeTimes.hasMoved(compared, object)).isFalse();
+        assertThat(ChangeTimes.hasMoved(new FileStatus(0100644, 1, 1, 1, cold.modified(), cold.accessed(),
+                cold.changed(), 1, 0, /* inode= */ 2), object)).as("another file with the same times").isTrue();
+        assertThat(ChangeTimes.beforeOwnRead(compared, object)).isEqualTo(cold);
+        assertThat(ChangeTimes.beforeOwnRead(read, object)).isEqualTo(read);
     }
 
     @Test

@@ -21,6 +21,7 @@ import io.spillway.share.server.Share;
 import io.spillway.share.server.ShareFolder;
 import io.spillway.share.smb.SmbAttributes;
 import io.spillway.transfer.TransferException;
+import io.spillway.transfer.folder.ChangeTimes;
 import io.spillway.transfer.folder.FileAttributes;
 import io.spillway.transfer.folder.FileMetadata;
 import io.spillway.transfer.folder.FileStatus;
@@ -190,7 +191,7 @@ record SafetyCheck(FreeJob job, Share share, ShareFolder tree, BatchReads reads,
     }
 
     private boolean wasReadRecently(FileStatus file, ObjectStat object) {
-        Instant read = file.accessed();
+        Instant read = ChangeTimes.beforeOwnRead(file, object).accessed();
         if (job.request().idle().isZero() || read.isBefore(job.begun().minus(job.request().idle()))
                 || FileMetadata.time(object.attributes().metadata(), "atime").filter(read::isAfter).isEmpty()) {
             return false;

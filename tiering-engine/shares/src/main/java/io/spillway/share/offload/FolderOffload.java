@@ -35,6 +35,7 @@ import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.bucket.Bucket;
 import io.spillway.transfer.bucket.OffloadTargets;
+import io.spillway.transfer.folder.ChangeTimes;
 import io.spillway.transfer.folder.FileMetadata;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.FolderImport;
@@ -180,6 +181,10 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
     public Items itemsToCopy(String after, Excludes excludes, Tally plan)
             throws TransferException, ObjectStoreException {
         requireMounted();
+        if (!plan.get(Count.UNCHANGED).equals(plan.get(Count.TOTAL))) {
+            // The folders are added up before the copy's own reads.
+            var _ = selection.rules(this::loadRules);
+        }
         return copier.withPackUploadsAhead(copier.mayReplayWalk(after)
                 ? copier.replayForCopy(selection::remember)
                 : copier.inBatches(new SelectedItems(after, excludes, /* copying= */ true)), after, plan);
@@ -288,11 +293,14 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
                     || rules.moveOf(name, file.withAccessTime(file.modified())).isEmpty()) {
                 return file;
             }
-            return findObject(name)
-                    .filter(object -> file.accessed()
-                            .isBefore(object.version().writtenAt().plus(Share.OWN_READ_WINDOW)))
-                    .flatMap(object -> FileMetadata.time(object.attributes().metadata(), "atime"))
-                    .map(file::withAccessTime).orElse(file);
+            ObjectStat object = findObject(name).orElse(null);
+            if (object == null) {
+                return file;
+            }
+            FileStatus before = ChangeTimes.beforeOwnRead(file, object);
+            return FileMetadata.time(object.attributes().metadata(), "atime")
+                    .filter(_ -> before.accessed().isBefore(object.version().writtenAt().plus(Share.OWN_READ_WINDOW)))
+                    .map(before::withAccessTime).orElse(before);
         }
 
         /** Returns a move for a file that this job has copied, which is compared even if it is no longer due. */
