@@ -245,14 +245,29 @@ final class SmbConnection implements AutoCloseable {
     }
 
     private SMB2Packet receive(Future<SMB2Packet> response) throws IOException {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         try {
-            return response.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException | SMBRuntimeException e) {
+            // smbj never answers a request that is under way when its connection is closed.
+            while (response.isDone() || findFailure().isEmpty()) {
+                try {
+                    return response.get(1, TimeUnit.SECONDS);
+                } catch (ExecutionException | TimeoutException e) {
+                    if (!isTimeout(e) || System.nanoTime() - deadline > 0) {
+                        throw fail(describe(e));
+                    }
+                }
+            }
+            throw fail(findFailure().orElseThrow());
+        } catch (SMBRuntimeException e) {
             throw fail(describe(e));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw fail("the job was stopped");
         }
+    }
+
+    private static boolean isTimeout(@Nullable Throwable failure) {
+        return failure != null && (failure instanceof TimeoutException || isTimeout(failure.getCause()));
     }
 
     /** Ends the session, so that the server closes the files whose requests went unanswered. */
