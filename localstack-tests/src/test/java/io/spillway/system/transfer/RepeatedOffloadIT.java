@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spillway.system.appliance.ApplianceCredentials;
+import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.Poll;
@@ -47,7 +48,8 @@ class RepeatedOffloadIT {
 
     @TempDir
     private static Path home;
-    private static RunningAppliance appliance;
+    /** It is a process, because embedded nodes share their count of SQL statements. */
+    private static ApplianceProcess appliance;
     private static Operator operator;
     private static S3Client s3;
     @TempDir
@@ -68,7 +70,7 @@ class RepeatedOffloadIT {
     @BeforeAll
     static void start() throws Exception {
         Launch launch = Launch.on(home.resolve("data"));
-        appliance = EmbeddedAppliance.start(launch);
+        appliance = ApplianceProcess.start(launch);
         operator = new Operator(launch.data());
         s3 = Operator.s3(appliance.s3(), ApplianceCredentials.of(launch.data()));
         operator.ask("target", "add", "cold", "--recovery-key", SuppliedKey.FILE, "--type", "directory", "--path",
@@ -212,7 +214,7 @@ class RepeatedOffloadIT {
         apply(Change.CHANGE_TIME_ALONE, "race", "d/large");
         JsonNode started = operator.ask("bucket", "import", share, "race", "--rate", "100KB");
         assertThat(started.at("/plan/notes").toString()).contains("1 unchanged file has a new change time");
-        Poll.awaitThat("the read", Operator.SOON, () -> isOpenInThisProcess(file));
+        Poll.awaitThat("the read", Operator.SOON, () -> isOpenAtTheNode(file));
 
         apply(Change.ACL, "race", "d/large");
         operator.ask("job", "limit", Operator.id(started), "1GB");
@@ -236,8 +238,8 @@ class RepeatedOffloadIT {
         assertThat(operator.refusal("bucket", "import", share, "locked", "--wait")).contains("Add --yes");
     }
 
-    private static boolean isOpenInThisProcess(Path file) {
-        try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
+    private static boolean isOpenAtTheNode(Path file) {
+        try (Stream<Path> descriptors = Files.list(Path.of("/proc/" + appliance.pid() + "/fd"))) {
             return descriptors.anyMatch(descriptor -> {
                 try {
                     return Files.isSameFile(descriptor, file);
