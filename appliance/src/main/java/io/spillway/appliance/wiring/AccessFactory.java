@@ -4,9 +4,11 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 import io.micronaut.context.annotation.Factory;
 import io.micronaut.http.HttpStatus;
@@ -65,14 +67,22 @@ final class AccessFactory {
         } else {
             replaceRootKey(root, keys.roots());
         }
+        try {
+            keys.roots().remember(root.key().current());
+        } catch (ObjectStoreException.Unavailable e) {
+            // A node may start without a quorum. The node that completes the quorum stores the ID.
+            LOG.debug("The ID of the root key is not stored yet: {}", e.getMessage());
+        }
         return keys;
     }
 
-    /** A first start writes the file before it replaces the secret of a backup, and may have been killed in between. */
-    private static boolean wasInterrupted(RootCredentials.RootKey root, SealedAccessKeys keys) {
+    /** A start without the file writes it before it replaces the former key, and may have been killed in between. */
+    private boolean wasInterrupted(RootCredentials.RootKey root, SealedAccessKeys keys) throws CredentialsException {
         AccessKey given = root.current();
+        boolean hasNewId = keys.roots().findRememberedId().filter(id -> !id.equals(given.id())).isPresent();
         return root.fromEnvironment()
-                && keys.find(given.id()).filter(known -> !known.secret().equals(given.secret())).isPresent();
+                && (keys.find(given.id()).filter(known -> !known.secret().equals(given.secret())).isPresent()
+                        || (hasNewId && !wasReplaced(keys)));
     }
 
     /** Returns the audit entry that {@link #accessKeys} has written, before the other nodes could get it. */
@@ -119,18 +129,25 @@ final class AccessFactory {
             // Only an operator removes the file. A restored node lacks it too, and may have an outdated environment.
             keys.allowReturn(root);
         }
-        Replacement result = keys.replace(formerId, root);
+        // A generated key ends no other, and neither does the first start after a restore.
+        directory.awaitCurrent();
+        Optional<String> rememberedId = keys.findRememberedId()
+                .filter(_ -> access.key().fromEnvironment() && !access.firstStart());
+        List<String> formerIds = Stream.concat(formerId.stream(), rememberedId.stream()).distinct().toList();
+        Replacement result = keys.replace(formerIds, root);
         if (result != Replacement.REFUSED && formerId.isPresent()) {
             RootCredentials.save(configuration.node().data(), root);
         }
         if (result != Replacement.REGISTERED) {
             boolean refused = result == Replacement.REFUSED;
+            String former = formerIds.stream().filter(id -> !id.equals(root.id()))
+                    .reduce((first, second) -> first + " and " + second).orElse(root.id());
             LOG.warn(refused
                     ? "The key of SPILLWAY_ROOT_ACCESS_KEY, {}, was withdrawn or replaced, and stays invalid."
                     : "SPILLWAY_ROOT_ACCESS_KEY or its secret has changed, so the former root key {} no longer works.",
-                    refused ? root.id() : formerId.orElse(root.id()));
+                    refused ? root.id() : former);
             rootKeyChange = Optional.of(AuditLog.write("environment", "replace root key",
-                    new TreeMap<>(Map.of("accessKeyId", root.id(), "former", formerId.orElse(root.id()))),
+                    new TreeMap<>(Map.of("accessKeyId", root.id(), "former", former)),
                     (refused ? HttpStatus.CONFLICT : HttpStatus.OK).getCode(), "local"));
         }
     }

@@ -11,12 +11,14 @@ import java.nio.file.attribute.FileTime;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.credentials.RootCredentials;
 import io.spillway.appliance.wiring.Appliance;
 import io.spillway.cluster.datadirectory.AdminToken;
 import org.junit.jupiter.api.Tag;
@@ -90,12 +92,12 @@ class SafeAccessTest {
     void aDeletedRootKeyStaysDeletedAndItsIdCanGetANewSecret() throws Exception {
         start("127.0.0.1:0", rootKey("first-root", "leaked-secret")).close();
         Files.delete(data.resolve("credentials"));
-        try (Appliance _ = start("127.0.0.1:0", rootKey("second-root", "other-secret"))) {
+        try (Appliance _ = start("127.0.0.1:0", Map.of())) {
             assertThat(CommandRun.of("key", "delete", "first-root", "--data", data).code()).isZero();
         }
         Files.delete(data.resolve("credentials"));
         try (Appliance _ = start("127.0.0.1:0", rootKey("first-root", "leaked-secret"))) {
-            assertThat(CommandRun.of("key", "list", "--data", data).out()).contains("second-root")
+            assertThat(CommandRun.of("key", "list", "--data", data).out()).contains("default")
                     .doesNotContain("first-root");
             DisasterScenario.await(() -> CommandRun.of("status", "--data", data).out().contains("root key first-root"));
         }
@@ -112,8 +114,10 @@ class SafeAccessTest {
         // That release left no mark of the deletion.
         Files.writeString(file, Files.readString(file).replace("second-root", "first-root"));
         Files.setLastModifiedTime(file, FileTime.from(Instant.now().minus(Duration.ofDays(30))));
-        try (Appliance _ = start("127.0.0.1:0", Map.of())) {
-            assertThat(CommandRun.of("key", "list", "--data", data).out()).doesNotContain("first-root");
+        for (var environment : List.of(Map.<String, String>of(), rootKey("first-root", "other-secret"))) {
+            try (Appliance _ = start("127.0.0.1:0", environment)) {
+                assertThat(CommandRun.of("key", "list", "--data", data).out()).doesNotContain("first-root");
+            }
         }
     }
 
@@ -156,6 +160,28 @@ class SafeAccessTest {
         try (Appliance appliance = start("127.0.0.1:0", rootKey("root", "right-secret"))) {
             assertThat(works(appliance, "root", "right-secret")).isTrue();
             assertThat(works(appliance, "root", "mistyped-secret")).isFalse();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aKeyWithAnotherIdReplacesTheFormerOneEvenWithoutTheFile() throws Exception {
+        start("127.0.0.1:0", rootKey("root", "right-secret")).close();
+        start("127.0.0.1:0", rootKey("rooot", "right-secret")).close();
+        Files.delete(data.resolve("credentials"));
+        try (Appliance appliance = start("127.0.0.1:0", rootKey("root", "right-secret"))) {
+            assertThat(works(appliance, "root", "right-secret")).isTrue();
+            assertThat(works(appliance, "rooot", "right-secret")).isFalse();
+        }
+
+        Files.delete(data.resolve("credentials"));
+        // This start is killed once it has written the file.
+        var _ = RootCredentials.loadOrCreate(data, rootKey("fresh", "third-secret"), () -> null);
+        try (Appliance appliance = start("127.0.0.1:0", rootKey("fresh", "third-secret"))) {
+            assertThat(works(appliance, "fresh", "third-secret")).isTrue();
+            assertThat(works(appliance, "root", "right-secret")).isFalse();
+            DisasterScenario.await(() -> CommandRun.of("cluster", "audit", "--json", "--data", data).out()
+                    .contains("accessKeyId fresh, former root"));
         }
     }
 

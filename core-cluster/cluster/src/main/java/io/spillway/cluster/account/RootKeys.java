@@ -1,24 +1,32 @@
 package io.spillway.cluster.account;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.account.DeletedRootKeys.Cause;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.Directory;
+import io.spillway.cluster.directory.NamespaceCommand.KeepSetting;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.SharedState;
 
 /** Replaces root keys, and ends the replaced ones at both sites of a pair. */
 public final class RootKeys {
     /** Nodes that start together make the same change, and each of the others can get in the way once. */
     private static final int MAX_ATTEMPTS = 10;
+    private static final String ID_ROW = "root-key-id";
 
     private final SealedAccessKeys keys;
     private final DeletedRootKeys deleted;
     private final Directory directory;
+    private final SharedState state;
 
     RootKeys(SealedAccessKeys keys, DeletedRootKeys deleted, Directory directory) {
+        this.state = deleted.directory();
         this.keys = keys;
         this.deleted = deleted;
         this.directory = directory;
@@ -34,8 +42,28 @@ public final class RootKeys {
         REFUSED
     }
 
-    /** Registers a changed root key, and deletes the one that it replaces: that of the same ID, or of the former one. */
-    public Replacement replace(Optional<String> formerId, AccessKey root) throws ObjectStoreException.Unavailable {
+    /** Returns the ID that {@link #remember} has stored last. It may be stale on a node that has just started. */
+    public Optional<String> findRememberedId() {
+        return state.stateStore().find(ID_ROW);
+    }
+
+    /**
+     * Stores the ID of a valid root key, so that its successor can end it even if the file that named it is gone.
+     * Releases from format level 25 on ignore the row.
+     */
+    public void remember(AccessKey root) throws ObjectStoreException.Unavailable {
+        if (findRememberedId().equals(Optional.of(root.id())) || !state.levels().current().isAtLeast(FormatLevel.V25)) {
+            return;
+        }
+        directory.awaitCurrent();
+        if (keys.find(root.id()).equals(Optional.of(root))) {
+            Outcome.Applied _ = state.propose(new KeepSetting(ID_ROW, Optional.of(root.id())))
+                    .appliedTo("access key " + root.id(), "changed");
+        }
+    }
+
+    /** Registers a changed root key, and deletes the keys that have its ID or one of the former IDs. */
+    public Replacement replace(List<String> formerIds, AccessKey root) throws ObjectStoreException.Unavailable {
         boolean replaced = false;
         for (int attempt = 1;; attempt++) {
             directory.awaitCurrent();
@@ -52,8 +80,9 @@ public final class RootKeys {
                     replaced |= remove(holder, Cause.REPLACED);
                     keys.addRoot(root);
                 }
-                replaced |= remove(formerId.filter(id -> !id.equals(root.id())).flatMap(keys::findStored),
-                        Cause.REPLACED);
+                for (String id : formerIds) {
+                    replaced |= !id.equals(root.id()) && remove(keys.findStored(id), Cause.REPLACED);
+                }
                 return replaced ? Replacement.REPLACED : Replacement.REGISTERED;
             } catch (IllegalArgumentException e) {
                 if (attempt == MAX_ATTEMPTS) {

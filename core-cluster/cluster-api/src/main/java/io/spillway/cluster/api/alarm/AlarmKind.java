@@ -64,8 +64,8 @@ public enum AlarmKind {
     ENCRYPTION_KEY(CRITICAL, "encryption key $1", "/targets",
             "$0 is damaged: its objects cannot be read", "Put back a good copy of the file, and restart"),
     ROOT_KEY(WARNING, "root key $1", "/settings/configuration",
-            "$0 was deleted or revoked: clients that use the file credentials are refused",
-            "Remove that file, correct the environment, and restart the node"),
+            "$0, which a node has started with, was withdrawn or replaced: clients that still use it are refused",
+            "Correct that node's environment, or else remove its file credentials, and restart it"),
     ACCESS_POLICY(WARNING, "access policy of $1", "/settings/configuration",
             "a statement in the $0 fails closed: requests may be denied", "Correct the statement"),
     // Targets.
