@@ -44,7 +44,7 @@
             @endfor
             <div><dt>Requests since startup</dt><dd>${Words.count(row.target().calls())}</dd><dd class="muted">${Words.count(row.target().failedCalls())} failed</dd></div>
 </dl>
-<details class="target-details"><summary>Details</summary>
+<details id="details-${name}" class="target-details"><summary>Details</summary>
 <dl class="facts">
 @if(StatusAnswer.orZero(holds.deadBytes()) > 0)<div><dt>Garbage</dt><dd>${Words.size(StatusAnswer.orZero(holds.deadBytes()))}, billed until it is collected</dd></div>@endif
 @if(!row.target().details().isEmpty())<div><dt>Connection</dt><dd>${String.join("; ", row.target().details())}</dd></div>@endif

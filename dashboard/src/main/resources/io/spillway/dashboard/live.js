@@ -8,12 +8,14 @@ main.addEventListener('input', ({ target }) => { edited ||= Boolean(target.form)
 // A page refreshes itself only while somebody can see it, and not under the hands of one who types.
 document.body.addEventListener('htmx:beforeRequest', event => {
   if (isRefresh(event) && (document.hidden || document.querySelector('.canvas:hover')
-    || document.activeElement?.matches('#now :focus-visible:not(button, a), :is(.tools, details[open], dialog) *'))) {
+    || document.activeElement?.matches('#now :focus-visible:not(button, a), :is(.tools, dialog) *')
+    || event.detail.target !== main && document.activeElement?.matches('details[open] *'))) {
     event.preventDefault();
   }
 });
 
-// A refresh must not close a dialog, or take a control away before its answer has come.
+// A refresh must not close a dialog, or take a control away before its answer has come. An open section stays
+// open if it has an ID; any other holds the refresh back, and the page says so.
 document.body.addEventListener('htmx:beforeSwap', event => {
   const { target, serverResponse } = event.detail;
   if (!isRefresh(event)) {
@@ -22,15 +24,18 @@ document.body.addEventListener('htmx:beforeSwap', event => {
   if (target.querySelector('dialog[open], :is(button, form).htmx-request')) {
     event.preventDefault();
   } else if (target === main) {
-    const current = new DOMParser().parseFromString(serverResponse, 'text/html').getElementById('main').innerHTML;
+    const page = new DOMParser().parseFromString(serverResponse, 'text/html');
+    const current = page.getElementById('main').innerHTML;
     if (current === served || edited || !getSelection().isCollapsed
-      || main.querySelector('details[open], :is(.answer, #content):not(:empty), :is(input, select, textarea):focus')) {
+      || main.querySelector('details[open]:not([id]), :is(.answer, #content):not(:empty), :is(input, select, textarea):focus')) {
       event.preventDefault();
-      if (current !== served && (edited || main.querySelector('.answer:not(:empty)'))) {
+      if (current !== served && (edited || main.querySelector('.answer:not(:empty), details[open]:not([id])'))) {
         Object.assign(silent, { textContent: 'This page has changed. Reload it to see the current figures.', hidden: false });
       }
     } else {
       served = current;
+      main.querySelectorAll('details[open]').forEach(({ id }) => page.getElementById(id)?.setAttribute('open', ''));
+      event.detail.serverResponse = page.documentElement.outerHTML;
     }
   }
 });

@@ -343,6 +343,19 @@ class ControlsIT {
     }
 
     @Test
+    void aRefreshKeepsTheDetailsOfATargetOpen() {
+        console.go("/targets");
+        Locator details = page.locator(".target-details").first();
+        details.locator("summary").click();
+        details.evaluate("section => section.classList.add('before')");
+
+        cli.done("backup --to cold");
+
+        assertThat(page.locator(".before")).hasCount(0);
+        assertThat(details.locator(".facts")).isVisible();
+    }
+
+    @Test
     void aRefreshKeepsTheFocusInItsRow() {
         console.go("/nodes");
         Locator pause = page.locator("#now td button").last();
