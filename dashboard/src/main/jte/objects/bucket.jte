@@ -63,7 +63,7 @@
 @else
 <p>A folder is deleted with everything in it. <b>${deletion.describeForObjects()}</b></p>
 @endif
-<div class="deeds"><button type="button" data-close>Cancel</button><button class="main danger" hx-post="${folder.link("/selection/delete")}" hx-include="#keys" hx-target="next .answer">Delete selection</button></div>
+<div class="deeds"><button type="button" data-close>Cancel</button><button class="main danger" hx-post="${folder.link("/selection/delete") + deletion.queryFor(folder.showsVersions())}" hx-include="#keys" hx-target="next .answer">Delete selection</button></div>
 <div class="answer" aria-live="polite"></div>
 </dialog>
 <dialog id="recall" aria-label="Recall the selection">

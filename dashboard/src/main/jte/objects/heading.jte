@@ -14,7 +14,7 @@
 <button class="main" hx-post="${link.urlFor("download")}">Download${price.isEmpty() ? "" : ", up to " + price}</button>
 <button hx-post="${link.urlFor("preview")}">Preview</button>
 <button data-dialog="share">Share…</button>
-<button class="danger" hx-post="${link.urlFor("delete")}" hx-confirm="${link.version().isEmpty() ? "Delete this object? " + deletion.describeForObjects() : "Delete this version? " + deletion.describeForVersions()}">${link.version().isEmpty() ? "Delete" : "Delete version"}</button>
+<button class="danger" hx-post="${link.urlFor("delete") + deletion.queryFor(!link.version().isEmpty())}" hx-confirm="${link.version().isEmpty() ? "Delete this object? " + deletion.describeForObjects() : "Delete this version? " + deletion.describeForVersions()}">${link.version().isEmpty() ? "Delete" : "Delete version"}</button>
 </div>
 @elseif(exists)
 <p>Download and sharing need the role operator.</p>

@@ -1,3 +1,4 @@
+@import io.spillway.dashboard.Places
 @import io.spillway.dashboard.Visit
 @import io.spillway.dashboard.Words
 @import io.spillway.dashboard.objects.FolderPages.Listing
@@ -42,7 +43,7 @@
           <td class="n">@if(size != null)${size.complete() ? "" : "at least "}${Words.size(size.bytes())}<br><small class="wide">${Words.count(size.objects(), "object")}</small>@endif</td>
           <td class="wide" colspan="${tiering ? 2 : 1}"></td>
           <td>@if(size != null)@for(var held : size.locations().entrySet())
-            <span class="place">@template.part.swatch(places = listing.places(), target = held.getKey().isEmpty() ? null : held.getKey()) ${held.getKey().isEmpty() ? "Local" : held.getKey()}@if(size.locations().size() > 1 || !size.complete()) <small class="wide">${Words.size(held.getValue())}</small>@endif</span>
+            <span class="place">@template.part.swatch(places = listing.places(), target = held.getKey().isEmpty() ? null : held.getKey()) ${held.getKey().isEmpty() ? "Local" : held.getKey().equals(Places.LOST) ? "Lost" : held.getKey()}@if(size.locations().size() > 1 || !size.complete()) <small class="wide">${Words.size(held.getValue())}</small>@endif</span>
           @endfor@endif</td>@if(tiering)<td class="wide"></td>@endif</tr>
 @endfor
 @for(var object : page.objects())
@@ -55,7 +56,7 @@
 <td>@if(object.size() == null)<span class="badge warn">Delete marker</span>@elseif(object.latest())<span class="badge good">Current</span>@else<span class="badge">Noncurrent</span>@endif</td>
 @elseif(tier != null)
 <td class="wide muted">@template.part.time(at = tier.read())</td>
-<td>@if(tier.here() || tier.target() == null)<span class="place">@template.part.swatch(places = listing.places(), target = null) Local</span> @endif@if(tier.target() != null)<span class="place">@template.part.swatch(places = listing.places(), target = tier.target()) ${tier.target()}</span>@endif</td>
+<td>@if(tier.lost())<span class="place">@template.part.swatch(places = listing.places(), target = Places.LOST) Lost</span> @elseif(tier.here() || tier.target() == null)<span class="place">@template.part.swatch(places = listing.places(), target = null) Local</span> @endif@if(tier.target() != null)<span class="place">@template.part.swatch(places = listing.places(), target = tier.target()) ${tier.target()}</span>@endif</td>
 <td class="wide muted">${listing.describeNextMove(tier)}</td>
 @else
 <td colspan="${tiering ? 3 : 1}">${object.storageClass()}</td>

@@ -27,7 +27,7 @@
 <button class="quiet" hx-post="${link.withVersion(version.id()).urlFor("revert")}" hx-target="next .answer" hx-confirm="Copy this version over the current one?">Restore</button>
 @endif
 @if(visit.mayUseS3() && version.size() != null)
-<button class="quiet danger" hx-post="${link.withVersion(version.id()).withIfMatch(version.etag()).urlFor("delete")}" hx-target="next .answer" hx-confirm="Delete the version of ${Words.formatTime(version.modified())}? ${deletion.describeForVersions()}">Remove</button>
+<button class="quiet danger" hx-post="${link.withVersion(version.id()).withIfMatch(version.etag()).urlFor("delete") + deletion.queryFor(true)}" hx-target="next .answer" hx-confirm="Delete the version of ${Words.formatTime(version.modified())}? ${deletion.describeForVersions()}">Remove</button>
 @endif
 </td></tr>
 @endfor

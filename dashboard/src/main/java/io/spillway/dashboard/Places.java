@@ -5,6 +5,7 @@ import java.util.List;
 
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.FolderAnswer;
 import io.spillway.admin.TargetAnswer;
 import io.spillway.admin.call.TargetCalls;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Places {
     /** Stands for the location of data that no disk and no target has. No target can have this name. */
-    static final String LOST = "(lost)";
+    public static final String LOST = FolderAnswer.FolderSize.LOST;
     private static final int COLOUR_COUNT = 4;
     /** The minimum width keeps a small share visible and easy to point at. */
     private static final double MIN_WIDTH_PERCENT = 0.4;

@@ -80,7 +80,8 @@ class HostileNamesTest {
                 new Folder("photos", name, "name", name, name),
                 new FolderAnswer("default", name, List.of(name + "/"), List.of(new FolderAnswer.FolderEntry(name, "",
                         true, 5L, now, name, name,
-                        new ListingAnswer.Entry(name, 5, now, null, "cold", true, false, "tier to cold", now, name))),
+                        new ListingAnswer.Entry(name, 5, now, null, "cold", true, false, "tier to cold", now, name,
+                                false))),
                         name, null, null),
                 PLACES, ""), new Deletion(null)));
         String object = page(out -> JteobjectGenerated.render(out, null, VISIT, new Explained(

@@ -80,6 +80,6 @@ public class BucketController {
         return new ListingAnswer.Entry(object.generation().key().value(), object.generation().length(),
                 object.created(), object.lastRead().orElse(null), object.target().orElse(null), object.local(),
                 object.intended(), next.map(due -> due.then().toString()).orElse(null),
-                next.map(HistoryController::dueAt).orElse(null), next.map(Due::rule).orElse(null));
+                next.map(HistoryController::dueAt).orElse(null), next.map(Due::rule).orElse(null), listed.lost());
     }
 }

@@ -167,8 +167,8 @@ final class TieringFactory {
     }
 
     @Singleton
-    ObjectHistory history(PolicyRegistry policies, TieringEngine engine) {
+    ObjectHistory history(PolicyRegistry policies, TieringEngine engine, TierStatistics statistics) {
         return new ObjectHistory(directory, directory.candidates(), directory.transitions(), directory.remoteObjects(),
-                directory.history(), policies, engine, clock);
+                directory.history(), policies, engine, statistics, clock);
     }
 }

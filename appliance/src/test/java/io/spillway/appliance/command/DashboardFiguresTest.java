@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -294,6 +295,14 @@ class DashboardFiguresTest {
                 }
                 assertThat(restored.succeed("bucket", "usage")).contains("LOST");
             });
+            String[] largest = objects.entrySet().stream().filter(object -> !object.getValue().tiered)
+                    .max(Comparator.comparingLong(object -> object.getValue().bytes)).orElseThrow().getKey()
+                    .split("/", 2);
+            for (String page : List.of("/rows?prefix=", "/object?key=")) {
+                assertThat(restored.text("/objects/" + largest[0] + page + largest[1])).contains(" Lost ")
+                        .doesNotContain(" Local ");
+            }
+            assertThat(restored.text("/objects/" + largest[0] + "/rows")).contains(" Lost ");
         }
     }
 

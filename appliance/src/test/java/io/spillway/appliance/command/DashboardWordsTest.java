@@ -57,6 +57,39 @@ class DashboardWordsTest {
     }
 
     @Test
+    void aDeleteIsRefusedOnceItsQuestionIsOutdated() throws Exception {
+        createBucket("stale", Map.of());
+        setVersioning("stale", "Enabled");
+        String ofObject = deleteUrl("/objects/stale/object?key=note");
+        String ofSelection = deleteUrl("/objects/stale");
+        Map<String, String> selection = Map.of("object-0", ":note:");
+        setVersioning("stale", "Suspended");
+
+        assertThat(site.post(ofObject, selection)).contains("settings have changed");
+        assertThat(site.post(ofSelection, selection)).contains("settings have changed");
+        assertThat(site.html("/objects/stale")).contains("Select note");
+
+        String _ = site.post(deleteUrl("/objects/stale"), selection);
+        assertThat(site.html("/objects/stale")).contains("This bucket is empty");
+    }
+
+    private static String deleteUrl(String page) throws Exception {
+        return DashboardSite.find(site.html(page), "hx-post=\"([^\"]*/delete[^\"]*)").replace("&amp;", "&");
+    }
+
+    @Test
+    void theDeleteQuestionSaysThatARuleExpiresHiddenVersions() throws Exception {
+        createBucket("pruned", Map.of());
+        setVersioning("pruned", "Enabled");
+        site.call(S3Calls.send("PUT", "pruned", "", "lifecycle", """
+                <LifecycleConfiguration><Rule><ID>old</ID><Status>Enabled</Status><Filter/>
+                <NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays></NoncurrentVersionExpiration>
+                </Rule></LifecycleConfiguration>"""));
+
+        assertQuestions("pruned", "only until a rule of this bucket expires its version");
+    }
+
+    @Test
     void anUploadFromTheBrowserNamesTheOperator() throws Exception {
         createBucket("drafts", Map.of());
         keepHistory("drafts");

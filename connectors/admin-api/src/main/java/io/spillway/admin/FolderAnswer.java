@@ -24,19 +24,24 @@ public record FolderAnswer(String account, @Nullable String storagePolicy, List<
      *
      * @param versioning {@code off}, {@code enabled} or {@code suspended}
      * @param historySeconds zero without a history
+     * @param versionsExpire whether the lifecycle or the policy has a rule that may expire noncurrent versions
      */
     @Serdeable
-    public record Keeping(String versioning, boolean objectLock, long historySeconds) {}
+    public record Keeping(String versioning, boolean objectLock, long historySeconds, boolean versionsExpire) {}
 
     /**
      * The current objects of a folder and its subfolders.
      *
-     * @param locations bytes by target, and under the empty name those with a local copy; empty for tenants
+     * @param locations bytes by target, and under the empty name those with a local copy, and under
+     *     {@code (lost)} those that were lost with a former node; empty for tenants
      * @param complete false if counting stopped early, so that the figures are lower bounds
      */
     @Serdeable
     @JsonInclude(JsonInclude.Include.ALWAYS)
-    public record FolderSize(long objects, long bytes, Map<String, Long> locations, boolean complete) {}
+    public record FolderSize(long objects, long bytes, Map<String, Long> locations, boolean complete) {
+        /** No target can have this name. */
+        public static final String LOST = "(lost)";
+    }
 
     /**
      * An object, a version or a delete marker.

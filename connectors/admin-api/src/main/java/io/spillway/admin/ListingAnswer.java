@@ -17,8 +17,10 @@ public record ListingAnswer(List<Entry> objects, @Nullable String next) {
      * @param here whether its bytes are here; both are so for a time after a move
      * @param moving whether a move of it is planned or under way
      * @param step what its policy will do with it next, from {@code due} on, by {@code rule}; null for nothing
+     * @param lost whether its bytes were lost with a former node, whatever {@code here} says
      */
     @Serdeable
     public record Entry(String key, long size, Instant written, @Nullable Instant read, @Nullable String target,
-            boolean here, boolean moving, @Nullable String step, @Nullable Instant due, @Nullable String rule) {}
+            boolean here, boolean moving, @Nullable String step, @Nullable Instant due, @Nullable String rule,
+            boolean lost) {}
 }

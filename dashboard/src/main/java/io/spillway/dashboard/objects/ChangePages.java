@@ -38,7 +38,9 @@ public class ChangePages {
     HttpResponse<String> delete(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
         ObjectLink object = ObjectLink.of(request, bucket);
-        object.deleteObject(PageAccess.currentVisit(request));
+        Visit visit = PageAccess.currentVisit(request);
+        Deletion.of(visit, bucket, object.key()).requireSameQuestion(request, !object.version().isEmpty());
+        object.deleteObject(visit);
         return Visit.redirectTo(object.folder().link());
     }
 
@@ -82,6 +84,8 @@ public class ChangePages {
             throw new RefusedException("Nothing is selected, perhaps because the list was refreshed. Select again.",
                     400);
         }
+        Folder page = Folder.of(request, bucket);
+        Deletion.of(visit, bucket, page.prefix()).requireSameQuestion(request, page.showsVersions());
         long deleted = 0;
         try {
             for (ObjectLink object : parseSelection(bucket, form, "object-")) {
@@ -91,8 +95,9 @@ public class ChangePages {
             for (ObjectLink folder : parseSelection(bucket, form, "folder-")) {
                 String cursor = "";
                 do {
-                    var batch = visit.call(S3Calls.deletePrefix(bucket, folder.key(),
-                            Folder.of(request, bucket).showsVersions(), cursor));
+                    // A large folder takes minutes.
+                    Deletion.of(visit, bucket, page.prefix()).requireSameQuestion(request, page.showsVersions());
+                    var batch = visit.call(S3Calls.deletePrefix(bucket, folder.key(), page.showsVersions(), cursor));
                     deleted += batch.deleted();
                     if (batch.error() != null) {
                         throw new RefusedException(batch.error(), 409);

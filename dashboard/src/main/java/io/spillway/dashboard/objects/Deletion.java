@@ -3,6 +3,7 @@ package io.spillway.dashboard.objects;
 import java.time.Duration;
 import java.util.Map;
 
+import io.micronaut.http.HttpRequest;
 import io.micronaut.http.HttpStatus;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param keeping null if the user may not list the bucket, and so does not learn its settings
  */
 public record Deletion(@Nullable Keeping keeping) {
+    private static final String QUESTION = "question";
+
     static Deletion of(Visit visit, String bucket, String key) throws UnreachableException, RefusedException {
         try {
             return new Deletion(
@@ -30,13 +33,34 @@ public record Deletion(@Nullable Keeping keeping) {
         }
     }
 
+    /** Returns the query parameter by which a delete request tells which question the user has confirmed. */
+    public String queryFor(boolean versions) {
+        return "&" + QUESTION + "=" + fingerprint(versions);
+    }
+
+    /** Refuses a request whose question was true when its page was loaded, and no longer is. */
+    void requireSameQuestion(HttpRequest<?> request, boolean versions) throws RefusedException {
+        if (request.getParameters().getFirst(QUESTION).filter(asked -> !asked.equals(fingerprint(versions)))
+                .isPresent()) {
+            throw new RefusedException("The deletion was stopped, because the bucket's settings have changed since this"
+                    + " page was loaded. Reload it, and read the question again", HttpStatus.CONFLICT.getCode());
+        }
+    }
+
+    private String fingerprint(boolean versions) {
+        return Integer.toHexString((versions ? describeForVersions() : describeForObjects()).hashCode());
+    }
+
     /** Describes the deletion of current objects, without a version ID. */
     public String describeForObjects() {
+        boolean expires = keeping != null && keeping.versionsExpire();
         return switch (keeping == null ? "off" : keeping.versioning()) {
-            case "enabled" -> "A delete marker hides each object, and Undelete brings it back."
-                    + " The versions stay, and still take up space.";
+            case "enabled" -> "A delete marker hides each object, and Undelete brings it back" + (expires
+                    ? ", but only until a rule of this bucket expires its version."
+                    : ". The versions stay, and still take up space.");
             case "suspended" -> "Versioning is suspended, so only the versions that were written while it was enabled"
-                    + " stay. The others are deleted. " + describeWayBack();
+                    + (expires ? " stay, until a rule of this bucket expires them." : " stay.")
+                    + " The others are deleted. " + describeWayBack();
             default -> describeWayBack();
         };
     }

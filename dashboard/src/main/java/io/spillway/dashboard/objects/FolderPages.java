@@ -55,6 +55,9 @@ public class FolderPages {
     public record Listing(Folder folder, @Nullable FolderAnswer page, Places places, String problem) {
         /** Briefly describes the policy's next action on the object. */
         public String describeNextMove(ListingAnswer.Entry object) {
+            if (object.lost()) {
+                return "upload it again, or delete it";
+            }
             if (object.moving()) {
                 return object.target() != null && object.here() ? "local copy awaits release" : "moving";
             }
@@ -76,9 +79,7 @@ public class FolderPages {
         Listing listing = folder.isFlat()
                 ? new Listing(folder, null, new Places(List.of()), "")
                 : list(visit, folder, "quick");
-        Deletion deletion = listing.page() == null
-                ? Deletion.of(visit, bucket, folder.prefix())
-                : new Deletion(listing.page().keeping());
+        Deletion deletion = Deletion.of(visit, bucket, folder.prefix());
         return Visit.renderHtml(out -> JtebucketGenerated.render(out, null, visit, listing, deletion));
     }
 

@@ -201,6 +201,9 @@ public class ObjectPages {
 
         /** Splits the object's bytes by location, counting data that is also local as local. */
         public Band band() {
+            if (isLost()) {
+                return places.band(List.of(new Part(Places.LOST, placement.size())));
+            }
             long here = placement.metachunks().stream().filter(Explained::isHere)
                     .mapToLong(PlacementAnswer.Metachunk::length).sum();
             Stream<Part> there = remoteLocations().stream().map(target -> new Part(target,

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeoutException;
 
@@ -137,7 +138,7 @@ public class FolderController {
                                                 ? null
                                                 : computeFolderSizes(caller, index, page.folders(), sizes),
                 new FolderAnswer.Keeping(keeping.versioning().name().toLowerCase(Locale.ROOT), keeping.objectLock(),
-                        keeping.history().toSeconds()));
+                        keeping.history().toSeconds(), keeping.versionsExpire()));
     }
 
     private Map<String, FolderAnswer.FolderSize> computeFolderSizes(HttpRequest<?> caller, BucketIndex index,
@@ -158,10 +159,14 @@ public class FolderController {
                 ObjectHistory.Total total = history.total(index, folder, left / (folders.size() - sizes.size()),
                         deadline);
                 left -= total.objects();
+                Map<String, Long> locations = new TreeMap<>(total.bytes());
+                if (total.lostBytes() > 0) {
+                    locations.put(FolderAnswer.FolderSize.LOST, total.lostBytes());
+                }
                 sizes.put(folder,
                         new FolderAnswer.FolderSize(total.objects(),
-                                total.bytes().values().stream().mapToLong(Long::longValue).sum(),
-                                tenant.isPresent() ? Map.of() : total.bytes(), total.complete()));
+                                locations.values().stream().mapToLong(Long::longValue).sum(),
+                                tenant.isPresent() ? Map.of() : locations, total.complete()));
             }
             return sizes;
         } finally {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.alarm.AlarmKind;
@@ -75,10 +76,11 @@ public final class ObjectHistory {
     private final History histories;
     private final PolicyRegistry policies;
     private final TieringEngine engine;
+    private final TierStatistics statistics;
     private final Clock clock;
 
     public ObjectHistory(Directory directory, Candidates candidates, Transitions transitions, RemoteObjects objects,
-            History histories, PolicyRegistry policies, TieringEngine engine, Clock clock) {
+            History histories, PolicyRegistry policies, TieringEngine engine, TierStatistics statistics, Clock clock) {
         this.directory = directory;
         this.candidates = candidates;
         this.transitions = transitions;
@@ -86,6 +88,7 @@ public final class ObjectHistory {
         this.histories = histories;
         this.policies = policies;
         this.engine = engine;
+        this.statistics = statistics;
         this.clock = clock;
     }
 
@@ -139,7 +142,7 @@ public final class ObjectHistory {
     public record Reason(Rule rule, Explained condition) {}
 
     /** An object, and the next thing that its policy does to it; empty if that is nothing. */
-    public record ListedObject(Candidate object, Optional<Due> next) {}
+    public record ListedObject(Candidate object, Optional<Due> next, boolean lost) {}
 
     /** A page of objects in key order, with the cursor of the next page, if any. */
     public record Listing(List<ListedObject> objects, Optional<ObjectKey> next) {}
@@ -188,7 +191,8 @@ public final class ObjectHistory {
             listed.add(
                     new ListedObject(object, policy.flatMap(version -> PolicyPlan.nextAction(version.policy(), facts,
                             object, now))
-                            .filter(due -> !isAlreadyApplied(object, due.then()))));
+                            .filter(due -> !isAlreadyApplied(object, due.then())),
+                            statistics.isLost(container.ref(), object)));
         }
         return listed;
     }
@@ -206,40 +210,53 @@ public final class ObjectHistory {
      * What a bucket keeps of deleted objects.
      *
      * @param history zero without one
+     * @param versionsExpire whether a rule may expire noncurrent versions
      */
-    public record Keeping(Versioning versioning, boolean objectLock, Duration history) {}
+    public record Keeping(Versioning versioning, boolean objectLock, Duration history, boolean versionsExpire) {}
 
     public Keeping keeping(BucketIndex index) throws ObjectStoreException {
         ContainerRef bucket = index.bucket().ref();
+        var container = new ContainerEntry(bucket, index.bucket().account(), index.bucket().name());
+        boolean versionsExpire = Stream
+                .of(policies.governingPolicy(container.account().value(), container.name().value()),
+                        policies.lifecycles().of(container, LifecyclePolicy.midnight(clock.instant())))
+                .flatMap(Optional::stream).flatMap(version -> version.policy().rules().stream())
+                .anyMatch(rule -> rule.then() instanceof Action.Expire && rule.when().dependsOnVersionPosition());
         return new Keeping(directory.versioning(bucket), directory.objectLockSettings(bucket).isPresent(),
-                histories.state(bucket).keep());
+                histories.state(bucket).keep(), versionsExpire);
     }
 
-    /** @param bytes by target, and under the empty name those with a local copy */
-    public record Total(long objects, Map<String, Long> bytes, boolean complete) {}
+    /** @param bytes by target, and under the empty name those with a local copy; without the lost ones */
+    public record Total(long objects, Map<String, Long> bytes, long lostBytes, boolean complete) {}
 
     /** Sums the current objects under a prefix, until it has passed the limit or the deadline. */
     public Total total(BucketIndex index, String prefix, long limit, Instant deadline) throws ObjectStoreException {
         var filter = new CandidateFilter.Matching(new Predicate.KeyStartsWith(prefix), clock.instant());
         Map<String, Long> bytes = new TreeMap<>();
         long objects = 0;
+        long lostBytes = 0;
+        boolean anyLost = statistics.mayCountLostObjects();
         Optional<ObjectKey> behind = Optional.empty();
         do {
             List<Candidate> page = candidates.page(index.bucket().ref(), filter, behind,
                     Math.clamp(limit - objects, 1, ListRequest.MAX_LIMIT));
             if (page.isEmpty()) {
-                return new Total(objects, bytes, true);
+                return new Total(objects, bytes, lostBytes, true);
             }
             for (Candidate object : page) {
                 if (object.generation().key().value().startsWith(prefix)) {
                     objects++;
-                    bytes.merge(object.local() ? "" : object.target().orElse(""), object.generation().length(),
-                            Long::sum);
+                    if (anyLost && statistics.isLost(index.bucket().ref(), object)) {
+                        lostBytes += object.generation().length();
+                    } else {
+                        bytes.merge(object.local() ? "" : object.target().orElse(""), object.generation().length(),
+                                Long::sum);
+                    }
                 }
             }
             behind = Optional.of(page.getLast().generation().key());
         } while (objects <= limit && clock.instant().isBefore(deadline));
-        return new Total(objects, bytes, false);
+        return new Total(objects, bytes, lostBytes, false);
     }
 
     /** The location and next step of a current object; empty if it has been deleted. */

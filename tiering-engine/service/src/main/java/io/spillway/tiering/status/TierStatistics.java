@@ -315,6 +315,10 @@ public final class TierStatistics {
         return now.isPresent() && lost.chunks().isLost(container, now.get().generation());
     }
 
+    boolean isLost(ContainerRef container, Candidate object) throws ObjectStoreException {
+        return mayCountLostObjects() && lost.chunks().isLost(container, object.generation());
+    }
+
     private boolean isLost(LostObject object) throws IOException {
         try {
             Optional<ContainerRef> container = lost.containers().findContainer(object.container())
