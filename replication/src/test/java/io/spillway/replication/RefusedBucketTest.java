@@ -56,8 +56,10 @@ class RefusedBucketTest extends TwoSites {
 
     @Test
     void theSecondaryNamesItAndCannotFailBackUntilItIsDeselected() throws Exception {
+        // Until the secondary has heard of the selection, it refuses because the bucket is not replicated.
+        SiteOnDisk.await("the refusal", () -> a.pair().status().orElseThrow().problem()
+                .filter(problem -> problem.contains("does not accept bucket taken")).isPresent());
         assertThatThrownBy(() -> a.pair().failBack(List.of())).hasMessageContaining("does not accept bucket taken");
-        assertThat(a.pair().status().orElseThrow().problem().orElseThrow()).contains("does not accept bucket taken");
 
         exclude();
         assertThat(a.pair().failBack(List.of()).report().equal()).isTrue();
