@@ -25,7 +25,7 @@ ZSTD_MAGIC = b"\x28\xb5\x2f\xfd"
 NAME = re.compile(r"(\d+)-(\d+)-(\d+)\.(?:sqlite|after-(\d+)-(\d+)-(\d+))")
 # These are the values of SQLite's user_version at format levels 23 to 27.
 NAMESPACE_FORMATS = range(10, 15)
-BUCKET_FORMATS = range(21, 25)
+BUCKET_FORMATS = range(21, 26)
 TABLES_READ = ("container", "version", "former", "expired", "attributes", "metachunk", "body", "pack", "garbage")
 
 
