@@ -52,8 +52,6 @@ final class TrainingCommands {
                 List.of("recall", arguments[2], "--prefix=", "--wait", "--yes"),
                 List.of("import", "s3://share/local", "copy", "--endpoint", arguments[3], "--credentials",
                         Path.of(arguments[1], "credentials"), "--wait", "--yes"),
-                List.of("bucket", "offload", share, "share/offloaded", "--wait", "--yes"),
-                List.of("bucket", "offload", share, "share/offloaded", "--wait", "--yes"),
                 List.of("backup", "create", "--to", "cold"), List.of("job", "list"))) {
             run(command, command.contains("version") ? List.of() : List.of("--data", arguments[1]));
         }
