@@ -44,7 +44,8 @@ class RootKeyReplacementTest {
         boolean worksAt(Scene node) {
             try (S3Client s3 = S3Client.builder().endpointOverride(node.appliance.s3()).region(Region.US_EAST_1)
                     .credentialsProvider(() -> AwsBasicCredentials.create(id, secret)).build()) {
-                return s3.listBuckets().sdkHttpResponse().isSuccessful();
+                var _ = s3.listBuckets();
+                return true;
             } catch (S3Exception e) {
                 assertThat(e.statusCode()).isIn(403, 503);
                 return false;
