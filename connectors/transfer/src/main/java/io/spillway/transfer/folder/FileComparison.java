@@ -88,7 +88,7 @@ final class FileComparison {
                 && (damaged.equals(object.map(ObjectStat::version)) || job.bucket.isLost(object.get()));
     }
 
-    /** Returns whether the file has no object, or was touched since it got one. This asks nothing of the share. */
+    /** Returns whether the file has no object, or a newer change time than its object. It does no I/O. */
     boolean isNewOrTouched() {
         return !untouched && object.filter(stat -> !ChangeTimes.hasMoved(entry.status(), stat)).isEmpty();
     }

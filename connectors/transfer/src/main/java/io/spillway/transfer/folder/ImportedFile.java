@@ -170,7 +170,7 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
 
     @Override
     public void addToPack(ObjectImports.Batch batch) throws TransferException.NoSpace, ObjectStoreException {
-        // A rule may hold an object by its tags, which only the single copy asks.
+        // Tagged objects are left to the per-file copy, which checks whether a hold rule applies to them.
         addTo(batch, 0, /* takesTags= */ false);
     }
 

@@ -164,7 +164,7 @@ public final class KeptWalk {
                     return Optional.empty();
                 }
                 Step step = rest.next();
-                // A read waits for the target, so no batch has two.
+                // Each sampled file ends its batch, so that the reads from the target run in parallel.
                 runHasEnded = readsBack && step instanceof Candidate candidate
                         && candidate.isSampledAmong.test(readable.get());
                 return Optional.of(switch (step) {
