@@ -232,7 +232,8 @@ class DashboardFiguresTest {
 
         for (String name : List.copyOf(objects.keySet())) {
             if (name.startsWith("notes/old/")) {
-                String _ = site.post("/objects/notes/delete?key=" + name.substring("notes/".length()), Map.of());
+                String _ = site.post(site.deleteUrl("/objects/notes/object?key=" + name.substring("notes/".length())),
+                        Map.of());
                 objects.remove(name);
             }
         }

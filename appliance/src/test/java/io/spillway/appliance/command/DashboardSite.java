@@ -107,4 +107,9 @@ final class DashboardSite implements AutoCloseable {
         api.close();
         appliance.close();
     }
+
+    /** Returns the address that the page's delete button posts to, which names the question that the page asks. */
+    String deleteUrl(String page) throws Exception {
+        return find(html(page), "hx-post=\"([^\"]*/delete[^\"]*)").replace("&amp;", "&");
+    }
 }

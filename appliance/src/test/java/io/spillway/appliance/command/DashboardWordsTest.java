@@ -60,21 +60,18 @@ class DashboardWordsTest {
     void aDeleteIsRefusedOnceItsQuestionIsOutdated() throws Exception {
         createBucket("stale", Map.of());
         setVersioning("stale", "Enabled");
-        String ofObject = deleteUrl("/objects/stale/object?key=note");
-        String ofSelection = deleteUrl("/objects/stale");
+        String ofObject = site.deleteUrl("/objects/stale/object?key=note");
+        String ofSelection = site.deleteUrl("/objects/stale");
         Map<String, String> selection = Map.of("object-0", ":note:");
         setVersioning("stale", "Suspended");
 
         assertThat(site.post(ofObject, selection)).contains("settings have changed");
         assertThat(site.post(ofSelection, selection)).contains("settings have changed");
+        assertThat(site.post("/objects/stale/delete?key=note", selection)).contains("read the question again");
         assertThat(site.html("/objects/stale")).contains("Select note");
 
-        String _ = site.post(deleteUrl("/objects/stale"), selection);
+        String _ = site.post(site.deleteUrl("/objects/stale"), selection);
         assertThat(site.html("/objects/stale")).contains("This bucket is empty");
-    }
-
-    private static String deleteUrl(String page) throws Exception {
-        return DashboardSite.find(site.html(page), "hx-post=\"([^\"]*/delete[^\"]*)").replace("&amp;", "&");
     }
 
     @Test

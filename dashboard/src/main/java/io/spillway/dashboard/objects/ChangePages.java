@@ -39,8 +39,10 @@ public class ChangePages {
             throws UnreachableException, RefusedException {
         ObjectLink object = ObjectLink.of(request, bucket);
         Visit visit = PageAccess.currentVisit(request);
-        Deletion.of(visit, bucket, object.key()).requireSameQuestion(request, !object.version().isEmpty());
-        object.deleteObject(visit);
+        boolean ofVersion = !object.version().isEmpty();
+        Deletion deletion = Deletion.of(visit, bucket, object.key());
+        deletion.requireSameQuestion(request, ofVersion);
+        object.deleteObject(visit, deletion.promisesUndelete(ofVersion));
         return Visit.redirectTo(object.folder().link());
     }
 
@@ -56,7 +58,8 @@ public class ChangePages {
         ObjectLink object = ObjectLink.of(request, bucket);
         for (var latest : visit.call(Folder.at(bucket, object.key()).withView("versions").listingCall(1)).objects()) {
             if (latest.key().equals(object.key()) && latest.size() == null) {
-                object.withVersion(latest.version()).withIfMatch(latest.etag()).deleteObject(visit);
+                object.withVersion(latest.version()).withIfMatch(latest.etag()).deleteObject(visit,
+                        /* ifVersioned= */ false);
             }
         }
         return Visit.reloadPage();
@@ -85,11 +88,13 @@ public class ChangePages {
                     400);
         }
         Folder page = Folder.of(request, bucket);
-        Deletion.of(visit, bucket, page.prefix()).requireSameQuestion(request, page.showsVersions());
+        Deletion deletion = Deletion.of(visit, bucket, page.prefix());
+        deletion.requireSameQuestion(request, page.showsVersions());
+        boolean ifVersioned = deletion.promisesUndelete(page.showsVersions());
         long deleted = 0;
         try {
             for (ObjectLink object : parseSelection(bucket, form, "object-")) {
-                object.deleteObject(visit);
+                object.deleteObject(visit, ifVersioned);
                 deleted++;
             }
             for (ObjectLink folder : parseSelection(bucket, form, "folder-")) {
@@ -97,7 +102,8 @@ public class ChangePages {
                 do {
                     // A large folder takes minutes.
                     Deletion.of(visit, bucket, page.prefix()).requireSameQuestion(request, page.showsVersions());
-                    var batch = visit.call(S3Calls.deletePrefix(bucket, folder.key(), page.showsVersions(), cursor));
+                    var batch = visit.call(
+                            S3Calls.deletePrefix(bucket, folder.key(), page.showsVersions(), ifVersioned, cursor));
                     deleted += batch.deleted();
                     if (batch.error() != null) {
                         throw new RefusedException(batch.error(), 409);

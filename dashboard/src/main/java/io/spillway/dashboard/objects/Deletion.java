@@ -40,11 +40,15 @@ public record Deletion(@Nullable Keeping keeping) {
 
     /** Refuses a request whose question was true when its page was loaded, and no longer is. */
     void requireSameQuestion(HttpRequest<?> request, boolean versions) throws RefusedException {
-        if (request.getParameters().getFirst(QUESTION).filter(asked -> !asked.equals(fingerprint(versions)))
-                .isPresent()) {
+        if (!fingerprint(versions).equals(request.getParameters().get(QUESTION))) {
             throw new RefusedException("The deletion was stopped, because the bucket's settings have changed since this"
                     + " page was loaded. Reload it, and read the question again", HttpStatus.CONFLICT.getCode());
         }
+    }
+
+    /** Whether the question promises Undelete, so that the store must refuse the delete once versioning is suspended. */
+    boolean promisesUndelete(boolean versions) {
+        return !versions && keeping != null && keeping.versioning().equals("enabled");
     }
 
     private String fingerprint(boolean versions) {

@@ -2,6 +2,7 @@ package io.spillway.dashboard.objects;
 
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.Map;
 
 import io.micronaut.http.HttpRequest;
@@ -90,14 +91,20 @@ public record ObjectLink(String bucket, String key, String version, String ifMat
         return version.isEmpty() ? "" : "versionId=" + encode(version);
     }
 
-    void deleteObject(Visit visit) throws UnreachableException, RefusedException {
+    void deleteObject(Visit visit, boolean ifVersioned) throws UnreachableException, RefusedException {
+        var headers = new HashMap<>(Map.of("x-spillway-if-versioned", String.valueOf(ifVersioned)));
+        if (!ifMatch.isEmpty()) {
+            headers.put("if-match", ifMatch);
+        }
         try {
             visit.execute(S3Calls.send(Map.of("method", "DELETE", "bucket", bucket, "key", key, "query", s3Query(),
-                    "headers", ifMatch.isEmpty() ? Map.of() : Map.of("if-match", ifMatch))));
+                    "headers", headers)));
         } catch (RefusedException e) {
             throw e.status() == HttpStatus.PRECONDITION_FAILED.getCode()
                     ? new RefusedException(
-                            key + " was overwritten after this page was loaded; check its versions again", e.status())
+                            key + " was overwritten" + (ifVersioned ? ", or versioning was suspended," : "")
+                                    + " after this page was loaded; check its versions again",
+                            e.status())
                     : e;
         }
     }

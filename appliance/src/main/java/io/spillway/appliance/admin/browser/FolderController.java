@@ -84,10 +84,13 @@ public class FolderController {
         this.history = history;
     }
 
-    /** The objects to delete. With {@code versions}, all their versions and delete markers are deleted permanently. */
+    /**
+     * The objects to delete. With {@code versions}, all their versions and delete markers are deleted permanently. With
+     * {@code ifVersioned}, an object is deleted only while versioning is enabled.
+     */
     @Serdeable
     public record PrefixDeletion(@Nullable String bucket, @Nullable String prefix, @Nullable Boolean versions,
-            @Nullable String cursor) {}
+            @Nullable Boolean ifVersioned, @Nullable String cursor) {}
 
     /**
      * Lists one page under a prefix.
@@ -290,6 +293,7 @@ public class FolderController {
         AccessKey key = TenantFilter.tenantKey(caller).orElseGet(() -> relay.keyOf(owner, Action.WRITE_OBJECT,
                 new Resource.PrefixResource(owner, index.bucket().name(), request.prefix())));
         BucketIndex.Page page = versions ? index.versions(request) : index.objects(request);
+        var headers = Map.of("x-spillway-if-versioned", requireNonNullElse(wanted.ifVersioned(), false).toString());
         StringBuilder batch = new StringBuilder();
         int deleted = 0;
         try {
@@ -298,7 +302,7 @@ public class FolderController {
                 if (name.chars().anyMatch(c -> Character.isISOControl(c) || c >= 0xfffe)) {
                     // XML cannot carry these characters unchanged.
                     relay.send(caller, key, new Request("DELETE", bucket + "/" + name,
-                            versions ? "versionId=" + row.version() : "", Map.of()), "");
+                            versions ? "versionId=" + row.version() : "", headers), "");
                     deleted++;
                 } else {
                     batch.append("<Object>").append(S3Answer.element("Key", name))
@@ -306,7 +310,7 @@ public class FolderController {
                 }
             }
             if (!batch.isEmpty()) {
-                S3Answer result = relay.exchange(caller, key, new Request("POST", bucket, "delete", Map.of()),
+                S3Answer result = relay.exchange(caller, key, new Request("POST", bucket, "delete", headers),
                         "<Delete><Quiet>true</Quiet>" + batch + "</Delete>");
                 deleted = page.rows().size() - result.texts("Code").size();
                 S3Relay.requireNoError(result);

@@ -44,7 +44,7 @@ import static java.util.Objects.requireNonNullElse;
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class S3Controller {
     private static final Set<String> HEADERS = Set.of("content-type", "if-match", "x-amz-copy-source",
-            "x-amz-bucket-object-lock-enabled", "x-spillway-storage-policy");
+            "x-amz-bucket-object-lock-enabled", "x-spillway-storage-policy", "x-spillway-if-versioned");
     private static final Duration MAX_UPLOAD_URL = Duration.ofMinutes(15);
 
     private final S3Relay relay;

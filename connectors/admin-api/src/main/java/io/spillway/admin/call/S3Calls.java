@@ -39,9 +39,10 @@ public final class S3Calls {
     }
 
     public static Call<S3Answer.DeletedBatch> deletePrefix(String bucket, String prefix, boolean versions,
-            String cursor) {
+            boolean ifVersioned, String cursor) {
         return Call.post(S3Answer.DeletedBatch.class, "/v1/s3/deletions")
-                .with(Map.of("bucket", bucket, "prefix", prefix, "versions", versions, "cursor", cursor));
+                .with(Map.of("bucket", bucket, "prefix", prefix, "versions", versions, "ifVersioned", ifVersioned,
+                        "cursor", cursor));
     }
 
     public static Call<ShareLinkAnswer> share(Map<String, ?> fields) {

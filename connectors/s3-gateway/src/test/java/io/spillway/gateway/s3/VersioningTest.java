@@ -3,6 +3,7 @@ package io.spillway.gateway.s3;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Versions as S3 makes, names and removes them. */
@@ -167,6 +169,29 @@ class VersioningTest {
         assertThat(versions("")).containsExactly("DeleteMarker k null true", "Version k " + kept + " false");
         assertThat(send("DELETE", "/bucket/k?versionId=null", "").status()).isEqualTo(204);
         assertThat(send("GET", "/bucket/k", "").body()).isEqualTo("kept");
+    }
+
+    @Test
+    void aDeleteThatReliesOnVersioningIsRefusedOnceItIsSuspended() throws Exception {
+        assertThat(put("null one")).isNull();
+        set("Enabled");
+        set("Suspended");
+        String batch = "<Delete><Object><Key>k</Key></Object></Delete>";
+        String md5 = Base64.getEncoder().encodeToString(MessageDigest.getInstance("MD5").digest(batch.getBytes(UTF_8)));
+
+        assertThat(send(ifVersioned("DELETE", "/bucket/k")).status()).isEqualTo(412);
+        assertThat(send(ifVersioned("POST", "/bucket?delete=").header("content-md5", md5).body(batch)).body())
+                .contains("<Code>PreconditionFailed</Code>");
+        assertThat(send("GET", "/bucket/k", "").body()).isEqualTo("null one");
+
+        set("Enabled");
+        assertThat(send(ifVersioned("DELETE", "/bucket/k").header("if-match", "other")).status()).isEqualTo(412);
+        assertThat(send(ifVersioned("DELETE", "/bucket/k")).headers()).containsEntry("x-amz-delete-marker", "true");
+        assertThat(send("GET", "/bucket/k?versionId=null", "").body()).isEqualTo("null one");
+    }
+
+    private static RawRequest ifVersioned(String method, String target) {
+        return new RawRequest(method, target).header("x-spillway-if-versioned", "true");
     }
 
     private static final Pattern ENTRY = Pattern.compile("<(Version|DeleteMarker)><Key>(.*?)</Key>"

@@ -6,6 +6,8 @@ import java.util.Optional;
 import io.spillway.cluster.access.StoredAccess;
 import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.access.ConditionKeys;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -13,6 +15,7 @@ import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Authoriser;
 import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.Checksum;
+import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.Encryption;
 import io.spillway.cluster.api.object.MultipartUploads.Completion;
 import io.spillway.cluster.api.object.MultipartUploads.PartListing;
@@ -148,7 +151,7 @@ public final class ClusterObjectStore extends ClusterReads implements ObjectStor
         StoredAccess target = access.resolveAndAuthorise(context, Action.DELETE_OBJECT, ref);
         ContainerEntry container = target.container();
         Outcome.Applied applied = node.proposals().apply(context, new ObjectCommand.DeleteObject(container.ref(),
-                ref.key(), ref.version(), JoinedETags.translate(this, context, ref, condition), node.newVersion(),
+                ref.key(), ref.version(), toStoredCondition(context, ref, condition), node.newVersion(),
                 node.settings().graces(),
                 access.permittedBypass(context, bypass, target, ref.key())),
                 CommandSubject.of(ref, condition));
@@ -157,6 +160,23 @@ public final class ClusterObjectStore extends ClusterReads implements ObjectStor
             case Outcome.Deleted(var _, boolean marker) -> new Deletion(ref.version(), marker);
             case Outcome.Applied other -> throw new IllegalStateException("a delete was answered with " + other);
         };
+    }
+
+    /** Below level 27, the log cannot carry the condition on versioning, so it is checked beforehand. */
+    private WriteCondition toStoredCondition(RequestContext context, ObjectRef ref, WriteCondition condition)
+            throws ObjectStoreException {
+        if (!(condition instanceof WriteCondition.IfVersioned(WriteCondition other))) {
+            return JoinedETags.translate(this, context, ref, condition);
+        }
+        WriteCondition translated = JoinedETags.translate(this, context, ref, other);
+        if (node.directory().levels().current().isAtLeast(FormatLevel.V27)) {
+            return new WriteCondition.IfVersioned(translated);
+        }
+        ContainerRef bucket = access.resolveAndAuthorise(context, Action.DELETE_OBJECT, ref).container().ref();
+        if (node.directory().versioning(bucket) != Versioning.ENABLED) {
+            throw new ObjectStoreException.PreconditionFailed(condition.toString());
+        }
+        return translated;
     }
 
     @Override

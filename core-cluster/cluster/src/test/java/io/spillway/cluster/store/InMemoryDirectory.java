@@ -234,6 +234,7 @@ final class InMemoryDirectory implements Directory {
             case WriteCondition.Always _ -> true;
             case WriteCondition.IfAbsent _ -> current.isEmpty();
             case WriteCondition.IfPresent _ -> current.isPresent();
+            case WriteCondition.IfVersioned _ -> false;
             case WriteCondition.IfVersion(var version) ->
                 current.filter(v -> v.row().version().equals(version)).isPresent();
             case WriteCondition.IfMatch match -> current.filter(v -> v.row().head().etag().equals(match.etag()))

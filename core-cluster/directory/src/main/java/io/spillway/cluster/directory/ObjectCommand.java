@@ -309,6 +309,10 @@ public sealed interface ObjectCommand extends ContainerCommand {
             Optional<Instant> untouchedSince) implements ObjectCommand {}
 
     private static FormatLevel levelOf(WriteCondition condition) {
-        return condition instanceof WriteCondition.IfVersion ? FormatLevel.V24 : FormatLevel.BASE;
+        return switch (condition) {
+            case WriteCondition.IfVersioned _ -> FormatLevel.V27;
+            case WriteCondition.IfVersion _ -> FormatLevel.V24;
+            default -> FormatLevel.BASE;
+        };
     }
 }

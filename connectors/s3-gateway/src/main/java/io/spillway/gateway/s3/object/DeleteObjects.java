@@ -100,9 +100,8 @@ public final class DeleteObjects {
     private Outcome delete(S3Call call, Entry entry, Bypass bypass) throws ObjectStoreException {
         try {
             ObjectKey key = ResourcePath.parseKey(entry.key());
-            WriteCondition condition = entry.etag().isPresent()
-                    ? RequestAttributes.ifMatch(entry.etag().get())
-                    : WriteCondition.ALWAYS;
+            WriteCondition condition = RequestAttributes.withVersioningCondition(call.headers(),
+                    entry.etag().isPresent() ? RequestAttributes.ifMatch(entry.etag().get()) : WriteCondition.ALWAYS);
             ObjectRef current = ObjectRef.current(call.bucket(), key);
             ObjectRef ref = entry.version().isPresent()
                     ? current.atVersion(ResourcePath.parseVersionId(entry.version().get()))

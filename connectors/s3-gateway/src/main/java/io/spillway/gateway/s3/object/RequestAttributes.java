@@ -34,6 +34,7 @@ public final class RequestAttributes {
     private static final int MAX_METADATA_BYTES = 2048;
     /** Matches the size limit of a request's headers. */
     private static final int MAX_IMPORTED_BYTES = 16 << 10;
+    private static final String IF_VERSIONED = "x-spillway-if-versioned";
     private static final String STORAGE_POLICY = "x-spillway-storage-policy";
 
     private RequestAttributes() {}
@@ -209,6 +210,15 @@ public final class RequestAttributes {
             return WriteCondition.ALWAYS;
         }
         return ifMatch(match.get());
+    }
+
+    /** Adds the condition of {@code x-spillway-if-versioned} to that of a delete. */
+    static WriteCondition withVersioningCondition(Headers headers, WriteCondition condition) throws S3Exception {
+        return switch (headers.getSingleValue(IF_VERSIONED).orElse("false")) {
+            case "true" -> new WriteCondition.IfVersioned(condition);
+            case "false" -> condition;
+            default -> throw new S3Exception(S3ErrorCode.INVALID_ARGUMENT, IF_VERSIONED + " must be true or false.");
+        };
     }
 
     /** The condition of an If-Match, or of the ETag of an entry of DeleteObjects. */

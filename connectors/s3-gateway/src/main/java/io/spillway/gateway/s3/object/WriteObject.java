@@ -51,8 +51,10 @@ public final class WriteObject {
 
     /** Deleting a missing object succeeds. */
     public S3Response delete(S3Call call) throws S3Exception, ObjectStoreException {
-        Deletion deletion = objects.delete(call.context(), call.object(),
-                RequestAttributes.parseWriteCondition(call.headers()), LockRules.parseBypassHeader(call.headers()));
+        var condition = RequestAttributes.withVersioningCondition(call.headers(),
+                RequestAttributes.parseWriteCondition(call.headers()));
+        Deletion deletion = objects.delete(call.context(), call.object(), condition,
+                LockRules.parseBypassHeader(call.headers()));
         S3Response response = S3Response.of(204).of(deletion.publicId());
         return deletion.marker() ? response.withHeader("x-amz-delete-marker", "true") : response;
     }

@@ -90,7 +90,7 @@ public enum S3Operation {
     DELETE_BUCKET_ENCRYPTION("DELETE", Level.BUCKET, "encryption", "", ""), //
     DELETE_BUCKET_LIFECYCLE("DELETE", Level.BUCKET, "lifecycle", "", ""), //
     DELETE_BUCKET("DELETE", Level.BUCKET, "", "", ""), //
-    DELETE_OBJECTS("POST", Level.BUCKET, "delete", "", ParameterGroups.BODY + ParameterGroups.BYPASS), //
+    DELETE_OBJECTS("POST", Level.BUCKET, "delete", "", ParameterGroups.BODY + ParameterGroups.DELETE), //
 
     POST_OBJECT("POST", Level.BUCKET, "", "", ParameterGroups.BODY), //
     PREFLIGHT("OPTIONS", Level.UNROUTED, "", "", ""), //
@@ -136,7 +136,7 @@ public enum S3Operation {
     ABORT_MULTIPART_UPLOAD("DELETE", Level.KEY, "uploadId", "",
             ""), //
     DELETE_OBJECT_TAGGING("DELETE", Level.KEY, "tagging", "versionId", ""), //
-    DELETE_OBJECT("DELETE", Level.KEY, "", "versionId", "if-match " + ParameterGroups.BYPASS);
+    DELETE_OBJECT("DELETE", Level.KEY, "", "versionId", "if-match " + ParameterGroups.DELETE);
 
     /** Classifies the resource that a request path names. */
     private enum Level {
@@ -197,6 +197,7 @@ public enum S3Operation {
                 + " x-amz-object-lock-retain-until-date x-amz-object-lock-legal-hold x-amz-tagging x-amz-storage-class"
                 + " x-spillway-storage-policy ";
         static final String BYPASS = "x-amz-bypass-governance-retention ";
+        static final String DELETE = BYPASS + "x-spillway-if-versioned ";
         static final String NEW_BUCKET = ACL + "x-amz-object-ownership x-amz-bucket-object-lock-enabled"
                 + " x-amz-bucket-namespace x-spillway-storage-policy ";
         static final String NEW_UPLOAD = "x-amz-checksum-algorithm x-amz-checksum-type x-amz-metadata-directive"

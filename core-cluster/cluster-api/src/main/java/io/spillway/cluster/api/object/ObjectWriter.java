@@ -172,5 +172,8 @@ public interface ObjectWriter {
 
         /** The current object is this version, not a later upload of the same bytes. Needs format level 24. */
         record IfVersion(VersionId version) implements WriteCondition {}
+
+        /** The other condition holds, and versioning is enabled, so a delete only hides the object. */
+        record IfVersioned(WriteCondition other) implements WriteCondition {}
     }
 }

@@ -225,6 +225,13 @@ final class InMemoryContainer {
             case WriteCondition.IfPresent _ -> current != null;
             case WriteCondition.IfVersion(var version) -> current != null && current.stat().version().equals(version);
             case WriteCondition.IfMatch match -> current != null && current.stat().etag().equals(match.etag());
+            case WriteCondition.IfVersioned(var other) -> {
+                if (versioning != Versioning.ENABLED) {
+                    throw new ObjectStoreException.PreconditionFailed(condition.toString());
+                }
+                require(ref, other);
+                yield true;
+            }
         };
         if (!holds && current == null) {
             throw new ObjectStoreException.NoSuchKey(ref.container(), ref.key());

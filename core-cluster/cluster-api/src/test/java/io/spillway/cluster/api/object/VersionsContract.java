@@ -174,6 +174,20 @@ public interface VersionsContract extends StoreFixture {
     }
 
     @Test
+    default void aDeleteThatReliesOnVersioningIsRefusedWhileItIsSuspended() throws Exception {
+        Tenant tenant = tenant();
+        var ifVersioned = new WriteCondition.IfVersioned(new WriteCondition.IfMatch(tenant.put("a", "old").etag()));
+        set(tenant, Versioning.ENABLED);
+        set(tenant, Versioning.SUSPENDED);
+        assertThatExceptionOfType(ObjectStoreException.PreconditionFailed.class)
+                .isThrownBy(() -> store().delete(tenant.context(), tenant.ref("a"), ifVersioned));
+
+        set(tenant, Versioning.ENABLED);
+        assertThat(store().delete(tenant.context(), tenant.ref("a"), ifVersioned).marker()).isTrue();
+        assertThat(read(tenant, "a", VersionId.NULL)).isEqualTo("old");
+    }
+
+    @Test
     default void whileSuspendedWritesAndDeletesReplaceTheNullVersionAlone() throws Exception {
         Tenant tenant = tenant();
         tenant.put("a", "before");

@@ -232,6 +232,7 @@ final class TypeNames {
             Map.entry(WriteCondition.IfMatch.class, "if-match"),
             Map.entry(WriteCondition.IfPresent.class, "if-present"),
             Map.entry(WriteCondition.IfVersion.class, "if-version"),
+            Map.entry(WriteCondition.IfVersioned.class, "if-versioned"),
             Map.entry(Cause.ByRule.class, "by-rule"),
             Map.entry(Cause.ByRequest.class, "by-request"),
             Map.entry(Movement.Tier.class, "tier"),

@@ -252,6 +252,7 @@ final class ContainerModel {
             case WriteCondition.Always _ -> true;
             case WriteCondition.IfAbsent _ -> !there;
             case WriteCondition.IfPresent _ -> there;
+            case WriteCondition.IfVersioned _ -> throw new AssertionError("the model has no versioning");
             case WriteCondition.IfVersion(var version) -> stored.filter(one -> one.version.equals(version)).isPresent();
             case WriteCondition.IfMatch(String etag) -> stored.filter(one -> one.etag.equals(etag)).isPresent();
         };

@@ -118,6 +118,9 @@ public final class ObjectCommands {
     }
 
     public static Outcome delete(Transaction tx, DeleteObject command) {
+        if (command.condition() instanceof WriteCondition.IfVersioned && tx.header().versioning != Versioning.ENABLED) {
+            return new Outcome.Refused(new Refusal.ConditionFailed());
+        }
         Optional<VersionRow> current = findCurrentRow(tx, command.key());
         Optional<VersionRow> target = command.version().isEmpty()
                 ? current
@@ -327,6 +330,7 @@ public final class ObjectCommands {
             case WriteCondition.IfAbsent _ -> current.isEmpty();
             case WriteCondition.IfPresent _ -> current.isPresent();
             case WriteCondition.IfVersion(var version) -> current.filter(found -> found.hasId(version)).isPresent();
+            case WriteCondition.IfVersioned(WriteCondition other) -> isConditionMet(other, current);
             case WriteCondition.IfMatch(String etag) ->
                 current.filter(found -> found.value().etag().equals(etag)).isPresent();
         };
