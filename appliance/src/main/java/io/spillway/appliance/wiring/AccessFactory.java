@@ -129,10 +129,9 @@ final class AccessFactory {
             // Only an operator removes the file. A restored node lacks it too, and may have an outdated environment.
             keys.allowReturn(root);
         }
-        // A generated key ends no other, and neither does the first start after a restore.
+        // A generated key ends no other, so clients keep their key after a restore.
         directory.awaitCurrent();
-        Optional<String> rememberedId = keys.findRememberedId()
-                .filter(_ -> access.key().fromEnvironment() && !access.firstStart());
+        Optional<String> rememberedId = keys.findRememberedId().filter(_ -> access.key().fromEnvironment());
         List<String> formerIds = Stream.concat(formerId.stream(), rememberedId.stream()).distinct().toList();
         Replacement result = keys.replace(formerIds, root);
         if (result != Replacement.REFUSED && formerId.isPresent()) {

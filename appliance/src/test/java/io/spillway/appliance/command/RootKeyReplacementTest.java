@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -128,21 +128,22 @@ class RootKeyReplacementTest {
         }
     }
 
-    /** A first start that is killed may leave the file with the new secret, and nothing else. */
+    /** A first start that is killed may leave the file with the new key, and nothing else. */
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aNewSecretReplacesTheOneOfAnOlderBackup(boolean afterAKilledStart) throws Exception {
+    @CsvSource({"root, false", "root, true", "other, false", "other, true"})
+    void aNewKeyReplacesTheOneOfAnOlderBackup(String id, boolean afterAKilledStart) throws Exception {
+        var key = new Key(id, NEW_SECRET.secret);
         try (Scene lost = start("lost", LEAKED)) {
             lost.must("target add cold --type directory --encryption off --path @/cold");
             lost.await("backup --to cold");
         }
         restoreFiles();
         if (afterAKilledStart) {
-            var _ = RootCredentials.loadOrCreate(folder.resolve("restored/data"), NEW_SECRET.environment(), () -> null);
+            var _ = RootCredentials.loadOrCreate(folder.resolve("restored/data"), key.environment(), () -> null);
         }
-        try (Scene restored = start("restored", NEW_SECRET)) {
+        try (Scene restored = start("restored", key)) {
             assertThat(LEAKED.worksAt(restored)).isFalse();
-            assertThat(NEW_SECRET.worksAt(restored)).isTrue();
+            assertThat(key.worksAt(restored)).isTrue();
         }
     }
 
