@@ -337,6 +337,8 @@
             <compilerArgs>
               <arg>-Xlint:${lint}</arg>
               <arg>${javac.on-warning}</arg>
+              <!-- Each invokedynamic concatenation would add method types, of which an AOT cache holds only 24,576. -->
+              <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
           </configuration>
         </plugin>

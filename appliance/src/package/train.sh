@@ -27,6 +27,9 @@ fi
     --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -cp "$tree/lib/*" \
     io.spillway.appliance.training.Training "$work/appliance" "$work/commands.aot" </dev/null &
 wait $!
-# JDK 25 exits with 0 and leaves an empty file if it cannot write a cache, as when the training links over 24,576 method types.
-[[ -s $work/startup.aot ]] || echo "there is no AOT cache, and starts take longer: the JVM could not write it" >&2
 find "$work" -maxdepth 1 -name '*.aot' -size +0 -exec mv -f {} "$tree" ';'
+# JDK 25 exits with 0 and leaves an empty file if it cannot write a cache.
+if [[ -e $work/startup.aot ]]; then
+    echo "the JVM could not write the AOT cache, which holds at most 24,576 method types; train fewer commands" >&2
+    exit 1
+fi

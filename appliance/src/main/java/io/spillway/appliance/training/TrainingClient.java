@@ -51,14 +51,11 @@ final class TrainingClient {
         }
     }
 
-    /** Logs in to the dashboard and opens each page. */
+    /** Logs in to the dashboard. More pages would exceed the method types that a cache can hold. */
     static void visitDashboard(URI login, String bucket) throws IOException {
         try (HttpClient browser = HttpClient.newBuilder().cookieHandler(new CookieManager())
                 .followRedirects(HttpClient.Redirect.NORMAL).build()) {
-            for (String page : List.of(login.toString(), "/objects", "/objects/" + bucket,
-                    "/objects/" + bucket + "/object?key=1.bin", "/policies", "/policies/training",
-                    "/editor?policy=training", "/targets", "/work", "/insights", "/usage", "/nodes", "/alerts",
-                    "/settings")) {
+            for (String page : List.of(login.toString(), "/objects/" + bucket)) {
                 int status = browser
                         .send(HttpRequest.newBuilder(login.resolve(page)).build(), BodyHandlers.discarding())
                         .statusCode();

@@ -40,10 +40,12 @@ final class TrainingCommands {
                         "--save-key", work.resolve("recovery-key")),
                 List.of("key", "recovery", "check", "--recovery-key", work.resolve("recovery-key")),
                 List.of("target", "list"), List.of("target", "probe", "cold"), List.of("policy", "check", policy),
-                List.of("policy", "plan", policy), List.of("policy", "simulate", policy),
+                List.of("policy", "plan", policy),
                 // Without a policy the files are stored locally, and with one they go straight into packs.
                 List.of("import", share, "share/local", "--wait", "--yes"), List.of("policy", "apply", policy, "--yes"),
                 List.of("import", share, "share", "--wait", "--yes"),
+                List.of("bucket", "offload", share, "share/offloaded", "--wait", "--yes"),
+                List.of("bucket", "offload", share, "share/offloaded", "--wait", "--yes"),
                 List.of("policy", "list"), List.of("policy", "run", "training", "--at", later, "--wait"),
                 List.of("explain", object), List.of("recall", object, "--wait"),
                 List.of("import", share, "share", "--wait", "--yes"),
