@@ -79,7 +79,8 @@ final class AccessFactory {
     /** A start without the file writes it before it replaces the former key, and may have been killed in between. */
     private boolean wasInterrupted(RootCredentials.RootKey root, SealedAccessKeys keys) throws CredentialsException {
         AccessKey given = root.current();
-        boolean hasNewId = keys.roots().findRememberedId().filter(id -> !id.equals(given.id())).isPresent();
+        List<String> remembered = keys.roots().listRememberedIds();
+        boolean hasNewId = !remembered.isEmpty() && !remembered.contains(given.id());
         return root.fromEnvironment()
                 && (keys.find(given.id()).filter(known -> !known.secret().equals(given.secret())).isPresent()
                         || (hasNewId && !wasReplaced(keys)));
@@ -129,10 +130,12 @@ final class AccessFactory {
             // Only an operator removes the file. A restored node lacks it too, and may have an outdated environment.
             keys.allowReturn(root);
         }
-        // A generated key ends no other, so clients keep their key after a restore.
+        // A generated key ends no other, so clients keep their key after a restore. Nor does a node that joins.
         directory.awaitCurrent();
-        Optional<String> rememberedId = keys.findRememberedId().filter(_ -> access.key().fromEnvironment());
-        List<String> formerIds = Stream.concat(formerId.stream(), rememberedId.stream()).distinct().toList();
+        List<String> remembered = access.key().fromEnvironment() && !access.joins()
+                ? keys.listRememberedIds()
+                : List.of();
+        List<String> formerIds = Stream.concat(formerId.stream(), remembered.stream()).distinct().toList();
         Replacement result = keys.replace(formerIds, root);
         if (result != Replacement.REFUSED && formerId.isPresent()) {
             RootCredentials.save(configuration.node().data(), root);

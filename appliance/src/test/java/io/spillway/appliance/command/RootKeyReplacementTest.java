@@ -147,6 +147,21 @@ class RootKeyReplacementTest {
         }
     }
 
+    @Test
+    void aKeyFromTheEnvironmentEndsTheKeyOfTheBackupAlsoAfterAStartWithAGeneratedOne() throws Exception {
+        try (Scene lost = start("lost", LEAKED)) {
+            lost.must("target add cold --type directory --encryption off --path @/cold");
+            lost.await("backup --to cold");
+        }
+        restoreFiles();
+        try (Scene restored = new Scene(folder.resolve("restored"), Map.of(), Optional.empty())) {
+            assertThat(LEAKED.worksAt(restored)).isTrue();
+
+            restart(restored, NEW_ID);
+            awaitReplacement(LEAKED, NEW_ID, List.of(restored));
+        }
+    }
+
     private Scene restore(Key key) throws Exception {
         restoreFiles();
         return start("restored", key);

@@ -42,22 +42,25 @@ public final class RootKeys {
         REFUSED
     }
 
-    /** Returns the ID that {@link #remember} has stored last. It may be stale on a node that has just started. */
-    public Optional<String> findRememberedId() {
-        return state.stateStore().find(ID_ROW);
+    /** Returns the IDs that {@link #remember} has stored. They may be stale on a node that has just started. */
+    public List<String> listRememberedIds() {
+        return state.stateStore().find(ID_ROW).map(row -> List.of(row.split(" ", -1))).orElse(List.of());
     }
 
     /**
-     * Stores the ID of a valid root key, so that its successor can end it even if the file that named it is gone.
-     * Releases from format level 25 on ignore the row.
+     * Stores the ID of a valid root key, so that its successor can end it even if the file that named it is gone. A
+     * generated key ends no other, so the earlier IDs stay while their keys exist. Releases from format level 25 on
+     * ignore the row.
      */
     public void remember(AccessKey root) throws ObjectStoreException.Unavailable {
-        if (findRememberedId().equals(Optional.of(root.id())) || !state.levels().current().isAtLeast(FormatLevel.V25)) {
+        if (listRememberedIds().equals(List.of(root.id())) || !state.levels().current().isAtLeast(FormatLevel.V25)) {
             return;
         }
         directory.awaitCurrent();
-        if (keys.find(root.id()).equals(Optional.of(root))) {
-            Outcome.Applied _ = state.propose(new KeepSetting(ID_ROW, Optional.of(root.id())))
+        List<String> ids = Stream.concat(listRememberedIds().stream(), Stream.of(root.id())).distinct()
+                .filter(id -> keys.findStored(id).isPresent()).toList();
+        if (keys.find(root.id()).equals(Optional.of(root)) && !ids.equals(listRememberedIds())) {
+            Outcome.Applied _ = state.propose(new KeepSetting(ID_ROW, Optional.of(String.join(" ", ids))))
                     .appliedTo("access key " + root.id(), "changed");
         }
     }
