@@ -92,7 +92,7 @@ public record ObjectLink(String bucket, String key, String version, String ifMat
     }
 
     void deleteObject(Visit visit, boolean ifVersioned) throws UnreachableException, RefusedException {
-        var headers = new HashMap<>(Map.of("x-spillway-if-versioned", String.valueOf(ifVersioned)));
+        Map<String, String> headers = new HashMap<>(ifVersioned ? Map.of("x-spillway-if-versioned", "true") : Map.of());
         if (!ifMatch.isEmpty()) {
             headers.put("if-match", ifMatch);
         }

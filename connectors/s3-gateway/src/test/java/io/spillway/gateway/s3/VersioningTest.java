@@ -185,6 +185,7 @@ class VersioningTest {
         assertThat(send("GET", "/bucket/k", "").body()).isEqualTo("null one");
 
         set("Enabled");
+        assertThat(send(ifVersioned("DELETE", "/bucket/k?versionId=null")).status()).isEqualTo(400);
         assertThat(send(ifVersioned("DELETE", "/bucket/k").header("if-match", "other")).status()).isEqualTo(412);
         assertThat(send(ifVersioned("DELETE", "/bucket/k")).headers()).containsEntry("x-amz-delete-marker", "true");
         assertThat(send("GET", "/bucket/k?versionId=null", "").body()).isEqualTo("null one");

@@ -33,7 +33,7 @@ public final class DeleteObjects {
     /** Fits a thousand keys of the maximum length. */
     private static final int MAX_BODY = 2 << 20;
     /** A request's deletes run concurrently so that they share the store's log syncs. */
-    private static final int MAX_CONCURRENT_DELETES = 16;
+    private static final int MAX_CONCURRENT_DELETES = 128;
 
     private final ObjectWriter objects;
 
@@ -100,12 +100,12 @@ public final class DeleteObjects {
     private Outcome delete(S3Call call, Entry entry, Bypass bypass) throws ObjectStoreException {
         try {
             ObjectKey key = ResourcePath.parseKey(entry.key());
-            WriteCondition condition = RequestAttributes.withVersioningCondition(call.headers(),
-                    entry.etag().isPresent() ? RequestAttributes.ifMatch(entry.etag().get()) : WriteCondition.ALWAYS);
             ObjectRef current = ObjectRef.current(call.bucket(), key);
             ObjectRef ref = entry.version().isPresent()
                     ? current.atVersion(ResourcePath.parseVersionId(entry.version().get()))
                     : current;
+            WriteCondition condition = RequestAttributes.withVersioningCondition(call.headers(), ref,
+                    entry.etag().isPresent() ? RequestAttributes.ifMatch(entry.etag().get()) : WriteCondition.ALWAYS);
             return new Outcome(entry, objects.delete(call.context(), ref, condition, bypass), Optional.empty());
         } catch (ObjectStoreException.NoSuchContainer e) {
             throw e;

@@ -213,9 +213,16 @@ public final class RequestAttributes {
     }
 
     /** Adds the condition of {@code x-spillway-if-versioned} to that of a delete. */
-    static WriteCondition withVersioningCondition(Headers headers, WriteCondition condition) throws S3Exception {
+    static WriteCondition withVersioningCondition(Headers headers, ObjectRef ref, WriteCondition condition)
+            throws S3Exception {
         return switch (headers.getSingleValue(IF_VERSIONED).orElse("false")) {
-            case "true" -> new WriteCondition.IfVersioned(condition);
+            case "true" -> {
+                if (ref.version().isPresent()) {
+                    throw new S3Exception(S3ErrorCode.INVALID_ARGUMENT,
+                            IF_VERSIONED + " cannot keep a version that is deleted by its ID.");
+                }
+                yield new WriteCondition.IfVersioned(condition);
+            }
             case "false" -> condition;
             default -> throw new S3Exception(S3ErrorCode.INVALID_ARGUMENT, IF_VERSIONED + " must be true or false.");
         };

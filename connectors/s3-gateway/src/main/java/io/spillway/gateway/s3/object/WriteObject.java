@@ -51,7 +51,7 @@ public final class WriteObject {
 
     /** Deleting a missing object succeeds. */
     public S3Response delete(S3Call call) throws S3Exception, ObjectStoreException {
-        var condition = RequestAttributes.withVersioningCondition(call.headers(),
+        var condition = RequestAttributes.withVersioningCondition(call.headers(), call.object(),
                 RequestAttributes.parseWriteCondition(call.headers()));
         Deletion deletion = objects.delete(call.context(), call.object(), condition,
                 LockRules.parseBypassHeader(call.headers()));
