@@ -40,6 +40,6 @@ public final class ShareNames {
 
     public static boolean isWrittenBySpillway(String segment) {
         return segment.equals(QUARANTINE) || segment.equals(NOTE) || segment.startsWith(LINK_INDEX_PREFIX)
-                || DRAFT.matcher(segment).matches();
+                || (segment.startsWith(DRAFT_PREFIX) && DRAFT.matcher(segment).matches());
     }
 }

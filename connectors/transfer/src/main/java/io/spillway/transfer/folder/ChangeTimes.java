@@ -29,23 +29,25 @@ public final class ChangeTimes {
                         TimeNotation.formatSeconds(before.accessed()));
     }
 
-    private static Optional<String[]> recordOf(ObjectStat object) {
-        return object.attributes().system(ImportedAttributes.CHANGE_TIME).map(text -> text.split(" ", -1));
+    private static Optional<String> recordOf(ObjectStat object) {
+        return object.attributes().system(ImportedAttributes.CHANGE_TIME);
     }
 
     static boolean isRecorded(FileStatus file, ObjectStat object) {
-        return recordOf(object).filter(words -> words[0].equals(format(file))).isPresent();
+        String recorded = recordOf(object).orElse("");
+        String now = format(file);
+        return recorded.equals(now) || recorded.startsWith(now + " ");
     }
 
     /** An object of an earlier release, or of another tool, has only the time at which it was written. */
     static boolean hasMoved(FileStatus file, ObjectStat object) {
-        return appliesTo(file) && recordOf(object).map(words -> !words[0].equals(format(file)))
+        return appliesTo(file) && recordOf(object).map(_ -> !isRecorded(file, object))
                 .orElseGet(() -> file.changed().isAfter(object.version().writtenAt()));
     }
 
     /** Returns the status with its former access time, if the last read was a comparison of the contents. */
     public static FileStatus beforeOwnRead(FileStatus file, ObjectStat object) {
-        return recordOf(object)
+        return recordOf(object).filter(text -> text.indexOf(' ') >= 0).map(text -> text.split(" ", -1))
                 .filter(words -> words.length == 3 && words[1].equals(TimeNotation.formatSeconds(file.accessed())))
                 .flatMap(words -> TimeNotation.parseUsual(words[2])).map(file::withAccessTime).orElse(file);
     }

@@ -14,6 +14,8 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
+import io.spillway.cluster.api.object.SortedPairs;
+
 /**
  * Owner, group, mode and times of a file as an object's user metadata. It is written under the names of rclone and of
  * AWS DataSync, and read from those and from the names of s3fs, s3cmd and mc. A value that cannot be parsed counts as
@@ -34,11 +36,10 @@ public record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Option
         String mode = Integer.toOctalString(file.mode());
         String uid = Integer.toUnsignedString(file.uid());
         String gid = Integer.toUnsignedString(file.gid());
-        return Map.of("mtime", TimeNotation.formatSeconds(file.modified()),
-                "atime", TimeNotation.formatIso(file.accessed()), "mode", mode, "uid", uid, "gid", gid,
-                "file-mtime", TimeNotation.formatNanos(file.modified()),
-                "file-atime", TimeNotation.formatNanos(file.accessed()),
-                "file-permissions", mode, "file-owner", uid, "file-group", gid);
+        return SortedPairs.of(new String[]{"atime", TimeNotation.formatIso(file.accessed()),
+                "file-atime", TimeNotation.formatNanos(file.accessed()), "file-group", gid,
+                "file-mtime", TimeNotation.formatNanos(file.modified()), "file-owner", uid, "file-permissions", mode,
+                "gid", gid, "mode", mode, "mtime", TimeNotation.formatSeconds(file.modified()), "uid", uid});
     }
 
     /** Whether {@link #write} made this metadata of the file as it is now. It saves parsing for the usual object. */

@@ -1,13 +1,8 @@
 package io.spillway.transfer.folder;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Instant;
-import java.util.Map;
-import java.util.Objects;
 
 /**
  * The result of {@code stat}.
@@ -28,23 +23,11 @@ public record FileStatus(int mode, int uid, int gid, long size, Instant modified
 
     /** Reads a file's status without following a symbolic link. */
     public static FileStatus of(Path path) throws IOException {
-        return read(path, LinkOption.NOFOLLOW_LINKS);
+        return Statx.read(path, /* followsLink= */ false);
     }
 
-    public static FileStatus read(Path path, LinkOption... options) throws IOException {
-        Map<String, Object> all = Files.readAttributes(path,
-                "unix:mode,uid,gid,size,lastModifiedTime,lastAccessTime,ctime,nlink,dev,ino", options);
-        return new FileStatus((int) get(all, "mode"), (int) get(all, "uid"), (int) get(all, "gid"),
-                (long) get(all, "size"), time(all, "lastModifiedTime"), time(all, "lastAccessTime"),
-                time(all, "ctime"), (int) get(all, "nlink"), (long) get(all, "dev"), (long) get(all, "ino"));
-    }
-
-    private static Object get(Map<String, Object> all, String name) {
-        return Objects.requireNonNull(all.get(name), name);
-    }
-
-    private static Instant time(Map<String, Object> all, String name) {
-        return ((FileTime) get(all, name)).toInstant();
+    public static FileStatus read(Path path) throws IOException {
+        return Statx.read(path, /* followsLink= */ true);
     }
 
     public FileStatus withAccessTime(Instant time) {

@@ -16,6 +16,9 @@ import java.time.Instant;
 import static io.spillway.transfer.folder.Libc.call;
 import static io.spillway.transfer.folder.Libc.function;
 import static io.spillway.transfer.folder.Libc.string;
+import static io.spillway.transfer.folder.Statx.AT_EMPTY_PATH;
+import static io.spillway.transfer.folder.Statx.AT_FDCWD;
+import static io.spillway.transfer.folder.Statx.AT_SYMLINK_NOFOLLOW;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
@@ -33,19 +36,13 @@ public final class Posix {
     private static final int O_NONBLOCK = 0x800;
     private static final int O_NOATIME = 0x40000;
     private static final int O_CLOEXEC = 0x80000;
-    private static final int AT_FDCWD = -100;
     private static final int AT_EACCESS = 0x200;
-    private static final int AT_SYMLINK_NOFOLLOW = 0x100;
     private static final int EPERM = 1;
     private static final int UTIME_OMIT = (1 << 30) - 2;
     private static final int EINVAL = 22;
     private static final int O_CREAT = 0x40;
     private static final int O_EXCL = 0x80;
-    private static final int AT_EMPTY_PATH = 0x1000;
     private static final int RENAME_NOREPLACE = 1;
-    private static final int STATX_BLOCKS = 0x400;
-    private static final int STATX_BLOCKS_OFFSET = 48;
-    private static final int STATX_BYTES = 256;
     private static final int O_DIRECT = System.getProperty("os.arch").equals("aarch64") ? 0x10000 : 0x4000;
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
     /** Including the terminating zero. */
@@ -62,8 +59,6 @@ public final class Posix {
             FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, ADDRESS, JAVA_INT));
     private static final MethodHandle CREATE = function("open",
             FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT));
-    private static final MethodHandle STATX = function("statx",
-            FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT, ADDRESS));
     private static final MethodHandle RENAMEAT2 = function("renameat2",
             FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, ADDRESS, JAVA_INT));
     private static final MethodHandle SYNCFS = function("syncfs", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
@@ -147,7 +142,7 @@ public final class Posix {
     }
 
     static boolean isHandle(Path path) {
-        return DESCRIPTORS.equals(path.getParent());
+        return path.startsWith(DESCRIPTORS) && path.getNameCount() == DESCRIPTORS.getNameCount() + 1;
     }
 
     private static int followOnlyHandle(Path path) {
@@ -175,13 +170,7 @@ public final class Posix {
     }
 
     private static long allocatedBytes(int descriptor, byte[] relative, Path file) throws IOException {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment status = arena.allocate(STATX_BYTES, Long.BYTES);
-            MemorySegment name = string(arena, relative);
-            call(arena, file, state -> (int) STATX.invokeExact(state, descriptor, name,
-                    AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW, STATX_BLOCKS, status));
-            return status.get(JAVA_LONG, STATX_BLOCKS_OFFSET) * 512;
-        }
+        return Statx.allocatedBytes(Statx.read(descriptor, relative, AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW, file));
     }
 
     /**

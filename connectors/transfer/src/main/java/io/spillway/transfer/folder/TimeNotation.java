@@ -15,6 +15,7 @@ final class TimeNotation {
     private static final int NANO_DIGITS = 9;
     /** Times before this second fit a long in nanoseconds. */
     private static final long MAX_USUAL_SECOND = 9L * BILLION;
+    private static final int MAX_CHARS = 32;
     private static final String ISO_SHAPE = "0000-00-00T00:00:00";
 
     private TimeNotation() {}
@@ -26,7 +27,7 @@ final class TimeNotation {
     /** Decimal seconds without trailing zeros. */
     static String formatSeconds(Instant time) {
         return isUsual(time)
-                ? time.getEpochSecond() + formatFraction(time, 10)
+                ? appendFraction(new StringBuilder(MAX_CHARS).append(time.getEpochSecond()), time, 10).toString()
                 : FileMetadata.seconds(time).stripTrailingZeros().toPlainString();
     }
 
@@ -42,16 +43,22 @@ final class TimeNotation {
             return time.toString();
         }
         String whole = LocalDateTime.ofEpochSecond(time.getEpochSecond(), 0, ZoneOffset.UTC).toString();
-        return whole + (whole.length() < ISO_SHAPE.length() ? ":00" : "") + formatFraction(time, 1000) + "Z";
+        var text = new StringBuilder(MAX_CHARS).append(whole).append(whole.length() < ISO_SHAPE.length() ? ":00" : "");
+        return appendFraction(text, time, 1000).append('Z').toString();
     }
 
     /** @param unit 10 to drop single zeros at the end, or 1000 to drop them in threes */
-    private static String formatFraction(Instant time, int unit) {
+    private static StringBuilder appendFraction(StringBuilder text, Instant time, int unit) {
         int digits = BILLION + time.get(ChronoField.NANO_OF_SECOND);
         while (digits % unit == 0) {
             digits /= unit;
         }
-        return digits == 1 ? "" : "." + Integer.toString(digits).substring(1);
+        if (digits > 1) {
+            // The point takes the place of the leading 1, which has kept the fraction's leading zeros.
+            int point = text.length();
+            text.append(digits).setCharAt(point, '.');
+        }
+        return text;
     }
 
     /** Parses decimal seconds or an ISO time in UTC. Empty if the text needs the general parsers. */

@@ -9,13 +9,13 @@ import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.Libc;
+import io.spillway.transfer.folder.Statx;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
@@ -27,21 +27,17 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 final class FolderReader {
 
     /** Stands for the working directory, as {@code AT_FDCWD}. */
-    static final int NO_PARENT = -100;
+    static final int NO_PARENT = Statx.AT_FDCWD;
 
     private static final boolean ARM = "aarch64".equals(System.getProperty("os.arch"));
     private static final int O_DIRECTORY = ARM ? 0x4000 : 0x10000;
     private static final int O_NOFOLLOW = ARM ? 0x8000 : 0x20000;
     private static final int O_NOATIME = 0x40000;
     private static final int O_CLOEXEC = 0x80000;
-    private static final int AT_SYMLINK_NOFOLLOW = 0x100;
-    private static final int AT_NO_AUTOMOUNT = 0x800;
-    private static final int STATX_BASIC_STATS = 0x7ff;
     /** The C library has had a wrapper for this call only since glibc 2.30. */
     private static final long SYS_GETDENTS64 = ARM ? 61 : 217;
     private static final int DIRENT_LENGTH = 16;
     private static final int DIRENT_NAME = 19;
-    private static final int BLOCK_BYTES = 512;
     /** A listing of this size has about 400 names. Every path fits too. */
     private static final int BUFFER_BYTES = 16 << 10;
 
@@ -50,8 +46,6 @@ final class FolderReader {
     private static final MethodHandle CLOSE = Libc.function("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
     private static final MethodHandle SYSCALL = Libc.function("syscall",
             FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG));
-    private static final MethodHandle STATX = Libc.function("statx",
-            FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_INT, JAVA_INT, JAVA_LONG));
 
     /** Calls take the buffers' bare addresses, which is faster, so the caller must keep the reader reachable. */
     private final ByteBuffer input = ByteBuffer.allocateDirect(BUFFER_BYTES);
@@ -99,25 +93,14 @@ final class FolderReader {
         return names;
     }
 
-    /** Reads an entry's status. The offsets are those of {@code struct statx}, which all architectures share. */
     Entry examine(int folder, byte[] segment, String name) throws IOException {
         setInput(segment);
-        long _ = Libc.call(callState, share, state -> (int) STATX.invokeExact(state, folder, inputAddress,
-                AT_SYMLINK_NOFOLLOW | AT_NO_AUTOMOUNT, STATX_BASIC_STATS, outputAddress));
-        var status = new FileStatus(/* mode= */ output.getChar(28), /* uid= */ output.getInt(20),
-                /* gid= */ output.getInt(24), /* size= */ output.getLong(40), /* modified= */ timeAt(112),
-                /* accessed= */ timeAt(64), /* changed= */ timeAt(96), /* links= */ output.getInt(16),
-                /* device= */ output.getLong(136), /* inode= */ output.getLong(32));
-        return new Entry(name, status, output.getLong(48) * BLOCK_BYTES);
+        Statx.call(callState, share, folder, inputAddress, Statx.AT_SYMLINK_NOFOLLOW | Statx.AT_NO_AUTOMOUNT,
+                outputAddress);
+        return new Entry(name, Statx.parse(output), Statx.allocatedBytes(output));
     }
 
     private void setInput(byte[] name) {
         input.put(0, name).put(name.length, (byte) 0);
-    }
-
-    private Instant timeAt(int offset) {
-        return Instant.ofEpochSecond(
-                Math.clamp(output.getLong(offset), Instant.MIN.getEpochSecond(), Instant.MAX.getEpochSecond()),
-                output.getInt(offset + Long.BYTES));
     }
 }

@@ -1,7 +1,6 @@
 package io.spillway.cluster.api.object;
 
 import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -98,13 +97,13 @@ public record ObjectStat(ObjectRef ref, Optional<VersionId> publicId, long size,
         private static final String SYSTEM_PREFIX = "x-spillway-system-";
 
         public ObjectAttributes {
-            headers = Collections.unmodifiableMap(new TreeMap<>(headers));
-            metadata = Collections.unmodifiableMap(new TreeMap<>(metadata));
+            headers = SortedPairs.copyOf(headers);
+            metadata = SortedPairs.copyOf(metadata);
         }
 
         /** Metadata of the store itself, such as an ACL. It is kept among the headers, so it goes wherever they go. */
         public Optional<String> system(String name) {
-            return Optional.ofNullable(headers.get(SYSTEM_PREFIX + name));
+            return Optional.ofNullable(SortedPairs.copyOf(headers).get(SYSTEM_PREFIX, name));
         }
 
         /** Sets or removes system metadata. Setting it needs format level 24. */
@@ -112,8 +111,12 @@ public record ObjectStat(ObjectRef ref, Optional<VersionId> publicId, long size,
             if (value.equals(system(name))) {
                 return this;
             }
+            if (value.isPresent()) {
+                return new ObjectAttributes(SortedPairs.copyOf(headers).with(SYSTEM_PREFIX + name, value.get()),
+                        metadata);
+            }
             Map<String, String> changed = new TreeMap<>(headers);
-            changed.compute(SYSTEM_PREFIX + name, (_, _) -> value.orElse(null));
+            changed.remove(SYSTEM_PREFIX + name);
             return new ObjectAttributes(changed, metadata);
         }
 

@@ -1,8 +1,6 @@
 package io.spillway.cluster.api.object;
 
-import java.util.Collections;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
@@ -17,7 +15,7 @@ public record Tags(Map<String, String> pairs) {
     private static final Pattern ALLOWED = Pattern.compile("[\\p{L}\\p{Z}\\p{N}_.:/=+\\-@]*");
 
     public Tags {
-        pairs = Collections.unmodifiableMap(new TreeMap<>(pairs));
+        pairs = SortedPairs.copyOf(pairs);
     }
 
     public static boolean isValidKey(String key) {

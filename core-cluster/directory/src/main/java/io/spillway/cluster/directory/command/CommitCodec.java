@@ -14,7 +14,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.change.Origin;
@@ -29,6 +28,7 @@ import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.cluster.api.object.SortedPairs;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.TransitionState.PackEntry;
@@ -359,11 +359,11 @@ final class CommitCodec {
     }
 
     private static Map<String, String> readStringMap(DataInputStream in) throws IOException {
-        Map<String, String> texts = new TreeMap<>();
-        for (int left = in.readInt(); left > 0; left--) {
-            texts.put(in.readUTF(), in.readUTF());
+        String[] texts = new String[2 * in.readInt()];
+        for (int i = 0; i < texts.length; i++) {
+            texts[i] = in.readUTF();
         }
-        return texts;
+        return SortedPairs.of(texts);
     }
 
     private static <T> void writeList(DataOutputStream out, List<T> list, Writer<T> writer) throws IOException {

@@ -6,13 +6,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.object.SortedPairs;
 import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.cluster.directory.container.Ids;
 import io.spillway.cluster.directory.container.version.VersionTable.Extras;
@@ -84,11 +84,11 @@ public final class ExtrasCodec {
     }
 
     private static Map<String, String> readPairs(ByteBuffer in) {
-        Map<String, String> pairs = new TreeMap<>();
-        for (long left = readNumber(in); left > 0; left--) {
-            pairs.put(readText(in), readText(in));
+        String[] texts = new String[2 * Math.toIntExact(readNumber(in))];
+        for (int i = 0; i < texts.length; i++) {
+            texts[i] = readText(in);
         }
-        return pairs;
+        return SortedPairs.of(texts);
     }
 
     private static void writeText(ByteArrayOutputStream out, String text) {
@@ -107,9 +107,8 @@ public final class ExtrasCodec {
         if (length < 0) {
             return DICTIONARY.get(-1 - length);
         }
-        byte[] utf8 = new byte[length];
-        in.get(utf8);
-        return new String(utf8, StandardCharsets.UTF_8);
+        in.position(in.position() + length);
+        return new String(in.array(), in.position() - length, length, StandardCharsets.UTF_8);
     }
 
     /** Writes a zigzag varint. */
