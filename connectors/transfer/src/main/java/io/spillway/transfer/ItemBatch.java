@@ -72,10 +72,18 @@ public abstract class ItemBatch implements Item {
     }
 
     /** Looks up the members at the destination. It is called first in every phase. */
-    protected abstract void lookUp() throws ObjectStoreException;
+    protected void lookUp() throws ObjectStoreException {}
 
     /** Copies the members that need no special treatment. It is not called for a batch of one. */
-    protected abstract void copyTogether() throws TransferException, ObjectStoreException;
+    protected void copyTogether() throws TransferException, ObjectStoreException {}
+
+    /** Makes the checks that all members share, before each compares itself. */
+    protected void compareTogether(Tally tally) throws TransferException, ObjectStoreException {}
+
+    @Override
+    public String cursor() {
+        return members.getLast().cursor();
+    }
 
     @Override
     public String name() {
@@ -111,6 +119,7 @@ public abstract class ItemBatch implements Item {
     @Override
     public void compare(Tally tally) throws TransferException, ObjectStoreException {
         lookUp();
+        compareTogether(tally);
         for (Item member : members) {
             throttle.throwIfStopped();
             member.compare(tally);

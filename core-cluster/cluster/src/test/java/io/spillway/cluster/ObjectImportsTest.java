@@ -194,16 +194,18 @@ class ObjectImportsTest {
     void aBatchKeepsWhatAClientWroteMeanwhileAndLeavesNoChunkBehind() throws Exception {
         try (ObjectImports.Batch batch = node.imports().beginBatch(CONTEXT, BUCKET)) {
             for (String key : List.of("a", "taken", "z")) {
-                batch.add(ifAbsent(key), SourceHistory.of(OLD), BytesSource.of(new byte[10]));
+                batch.add(CONTEXT, ifAbsent(key), SourceHistory.of(OLD), BytesSource.of(new byte[10]));
             }
-            assertThatThrownBy(() -> batch.add(ifAbsent("short"), new SourceHistory(OLD, Optional.empty(), List.of(7L)),
-                    BytesSource.of(new byte[10]))).isInstanceOf(ObjectStoreException.WrongLength.class);
+            assertThatThrownBy(
+                    () -> batch.add(CONTEXT, ifAbsent("short"), new SourceHistory(OLD, Optional.empty(), List.of(7L)),
+                            BytesSource.of(new byte[10])))
+                    .isInstanceOf(ObjectStoreException.WrongLength.class);
             node.store().put(CONTEXT, ifAbsent("taken"), BytesSource.of(new byte[20]));
 
             assertThat(batch.commit()).extracting(ObjectKey::value).containsExactlyInAnyOrder("a", "z");
         }
         try (ObjectImports.Batch discarded = node.imports().beginBatch(CONTEXT, BUCKET)) {
-            discarded.add(ifAbsent("never"), SourceHistory.of(OLD), BytesSource.of(new byte[10]));
+            discarded.add(CONTEXT, ifAbsent("never"), SourceHistory.of(OLD), BytesSource.of(new byte[10]));
         }
 
         assertThat(node.store().list(CONTEXT, BUCKET, new ListRequest("", "", "", 10)).objects())
@@ -225,7 +227,7 @@ class ObjectImportsTest {
         var large = new ObjectAttributes(Map.of(), Map.of("note", "x".repeat(30_000)));
         try (ObjectImports.Batch batch = node.imports().beginBatch(CONTEXT, BUCKET)) {
             for (int i = 0; i < 40; i++) {
-                batch.add(new PutRequest(BUCKET, new ObjectKey("key" + i), large, Set.of(), Optional.empty(),
+                batch.add(CONTEXT, new PutRequest(BUCKET, new ObjectKey("key" + i), large, Set.of(), Optional.empty(),
                         WriteCondition.IF_ABSENT), SourceHistory.of(OLD), BytesSource.of(new byte[10]));
             }
 
@@ -245,7 +247,7 @@ class ObjectImportsTest {
         Set<ObjectKey> stored;
         try (ObjectImports.Batch batch = node.imports().beginBatch(CONTEXT, BUCKET)) {
             for (ObjectKey key : keys.subList(0, 400)) {
-                batch.add(ifAbsent(key.value()), SourceHistory.of(OLD), BytesSource.of(new byte[0]));
+                batch.add(CONTEXT, ifAbsent(key.value()), SourceHistory.of(OLD), BytesSource.of(new byte[0]));
             }
             long commands = DirectoryCounters.commands();
             stored = batch.commit();
@@ -276,7 +278,7 @@ class ObjectImportsTest {
         node.store().createContainer(CONTEXT, BUCKET, Optional.empty());
 
         try (ObjectImports.Batch batch = node.imports().beginBatch(CONTEXT, BUCKET)) {
-            batch.add(request(), SourceHistory.of(OLD), BytesSource.of(new byte[10]));
+            batch.add(CONTEXT, request(), SourceHistory.of(OLD), BytesSource.of(new byte[10]));
 
             assertThat(node.store().stat(CONTEXT, ObjectRef.current(BUCKET, KEY)).modified()).isEqualTo(OLD);
             assertThat(batch.commit()).containsExactly(KEY);

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spillway.system.appliance.ApplianceCredentials;
@@ -177,12 +178,39 @@ class SpillwaySourceIT extends S3ImportContract {
             operator.ask(source.command("counted-requests", "--wait"));
 
             assertThat(Collections.frequency(source.requests, "GET")).isEqualTo(20);
-            assertThat(Collections.frequency(source.requests, "HEAD")).as("the plan's sample and the comparison")
-                    .isEqualTo(40);
+            assertThat(Collections.frequency(source.requests, "HEAD")).as("the plan's sample, and the tagged one")
+                    .isEqualTo(21);
             assertThat(Collections.frequency(source.requests, "tagging")).as("two probes, and twice the tagged one")
                     .isEqualTo(4);
             assertThat(copy.getObjectTagging(request -> request.bucket("counted-requests").key("tagged")).tagSet())
                     .hasSize(1);
+        }
+    }
+
+    @Test
+    void smallObjectsShareTheirCommitsAndKeepWhatEachHasOfItsOwn() throws Exception {
+        try (OddSource source = new OddSource()) {
+            source.serverName = "MinIO";
+            int count = 1100;
+            IntStream.range(0, count).forEach(number -> source.add("k%04d".formatted(number), "text " + number));
+            source.versions.get(1).headers.put("x-amz-server-side-encryption", "AES256");
+            source.versions.get(2).headers.put("x-amz-tagging-count", "1");
+            source.versions.get(3).headers.put("x-amz-missing-meta", "1");
+            source.versions.get(count - 2).body = () -> "TEXT " + (count - 2);
+
+            JsonNode job = operator.exits(4, source.command("batched", "--wait"));
+
+            String damaged = "k%04d".formatted(count - 2);
+            assertThat(operator.findings(job)).containsExactlyInAnyOrder("withheld k0003", "unreadable " + damaged,
+                    "missing " + damaged);
+            assertThat(objects(job, "/progress/copied")).isEqualTo(count - 1);
+            assertThat(Collections.frequency(source.requests, "GET")).isEqualTo(count);
+            assertThat(copy.listObjectsV2Paginator(request -> request.bucket("batched")).contents()).hasSize(count - 1);
+            assertThat(Stream.of("k0000", "k0001").map(key -> copy
+                    .headObject(request -> request.bucket("batched").key(key)).serverSideEncryptionAsString()))
+                    .containsExactly(null, "AES256");
+            assertThat(copy.getObjectTagging(request -> request.bucket("batched").key("k0002")).tagSet()).hasSize(1);
+            assertThat(text("batched", "k0004")).isEqualTo("text 4");
         }
     }
 

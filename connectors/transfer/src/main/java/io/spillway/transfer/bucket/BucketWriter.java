@@ -203,7 +203,7 @@ public final class BucketWriter {
             }
         }
 
-        /** Has {@link #put} encrypt the object: by the bucket's default, or else with SSE-S3. */
+        /** Has {@link #put} or {@link #add} encrypt the object: by the bucket's default, or else with SSE-S3. */
         public void encrypt() throws ObjectStoreException {
             if (store.setting(context, name, BucketEncryption.KIND).map(BucketEncryption::parse)
                     .flatMap(BucketEncryption::byDefault).isEmpty()) {
@@ -254,7 +254,7 @@ public final class BucketWriter {
                 throws ObjectStoreException, IOException {
             acquirePermit(buffers);
             try (var _ = Work.waitFor(Wait.DISK)) {
-                batch.add(request, history, throttled(source));
+                batch.add(putContext, request, history, throttled(source));
             } finally {
                 buffers.release();
             }

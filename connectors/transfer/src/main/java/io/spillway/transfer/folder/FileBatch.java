@@ -66,8 +66,11 @@ final class FileBatch extends ItemBatch implements PacksAhead.Packable {
     @Override
     public void plan(Tally tally) throws TransferException, ObjectStoreException {
         super.plan(tally);
-        // Attributes that a lost connection hid must not count as changes.
-        job.tree.requireReachable();
+        if (!files.stream().allMatch(file -> file.comparison().isUntouched())
+                || !members(OptionalFolder.class).isEmpty() || !tally.findings().isEmpty()) {
+            // Attributes that a lost connection hid must not count as changes.
+            job.tree.requireReachable();
+        }
         offloaded().forEach(file -> tally.add(Tally.Count.DUE, file.bytes()));
         walk.ifPresent(this::addTo);
     }
@@ -87,10 +90,10 @@ final class FileBatch extends ItemBatch implements PacksAhead.Packable {
     }
 
     @Override
-    public void compare(Tally tally) throws TransferException, ObjectStoreException {
+    protected void compareTogether(Tally tally) throws TransferException, ObjectStoreException {
         if (job.direct.targets() instanceof OffloadTargets targets) {
-            Set<ObjectKey> local = targets.findLocal(job.request.bucket(),
-                    offloaded().stream().map(ImportedFile::key).toList());
+            Set<ObjectKey> local = targets.findLocal(job.request.bucket(), offloaded().stream()
+                    .filter(file -> file.comparison().onlyTarget().isEmpty()).map(ImportedFile::key).toList());
             for (ImportedFile file : offloaded()) {
                 tally.add(Tally.Count.DUE, file.bytes());
                 if (local.contains(file.key())) {
@@ -99,6 +102,10 @@ final class FileBatch extends ItemBatch implements PacksAhead.Packable {
                 }
             }
         }
+    }
+
+    @Override
+    public void compare(Tally tally) throws TransferException, ObjectStoreException {
         super.compare(tally);
         job.tree.requireReachable();
     }

@@ -1,6 +1,5 @@
 package io.spillway.transfer.s3;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -8,25 +7,26 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 
 import io.spillway.cluster.api.encryption.Envelope;
+import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectLock.Change;
 import io.spillway.cluster.api.object.ObjectReader.VersionListing.Entry;
 import io.spillway.cluster.api.object.ObjectReader.VersionListing.Version;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
-import io.spillway.cluster.api.object.SourceHistory;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.line.pace.Throttle;
 import io.spillway.policy.fact.Facts;
 import io.spillway.transfer.Finding.Kind;
+import io.spillway.transfer.ItemBatch;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.Tally.Count;
 import io.spillway.transfer.Transfer;
@@ -44,7 +44,7 @@ import io.spillway.transfer.s3.S3Failures.ObjectFailure;
  * in its place afterwards.
  */
 record ImportedKey(String name, ObjectKey key, SourceKeys.ListedKey listed, TransferRequest request, S3Source source,
-        SourceOmissions omissions,
+        SourceOmissions omissions, FreshCopies fresh,
         Bucket bucket, BucketWriter writer, Forecast forecast, Throttle throttle) implements Transfer.Item {
     /** S3 refuses requests from a clock that differs by more. */
     private static final Duration MAX_SKEW = Duration.ofMinutes(15);
@@ -52,6 +52,11 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.ListedKey listed, Tran
     @Override
     public int weight() {
         return versions().size();
+    }
+
+    @Override
+    public long bytes() {
+        return versions().size() == 1 ? versions().getFirst().size() : ItemBatch.MAX_BYTES + 1L;
     }
 
     private VersionMatch match() throws ObjectStoreException {
@@ -150,9 +155,13 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.ListedKey listed, Tran
         }
     }
 
-    private void reportFindings(VersionMatch match, Tally tally) {
+    private void reportOmission(Tally tally) {
         listed.omission().ifPresent(detail -> tally
                 .report(detail.isEmpty() || name.endsWith("/") ? Kind.UNLISTED : Kind.WITHHELD, name, detail));
+    }
+
+    private void reportFindings(VersionMatch match, Tally tally) {
+        reportOmission(tally);
         if (shouldKeepExisting(match)) {
             tally.report(Kind.NEWER, name, "the bucket's latest version is not the source's");
         }
@@ -203,7 +212,8 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.ListedKey listed, Tran
             return;
         }
         SourceHeaders headers = source.head(version);
-        omissions.report(name, version, headers, source.refusesTags() && source.tags(version).isEmpty(), tally);
+        omissions.report(name, version, headers.lacksMetadata(), source.refusesTags() && source.tags(version).isEmpty(),
+                tally);
         if (archived && !headers.isRestored()) {
             tally.report(Kind.ARCHIVED, name, version + " is in " + version.storageClass());
         }
@@ -221,7 +231,7 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.ListedKey listed, Tran
     }
 
     /** S3 does not tell when an object was read, but the tool that uploaded it may have. */
-    private static Optional<Instant> lastRead(SourceVersion version, SourceHeaders headers) {
+    static Optional<Instant> lastRead(SourceVersion version, SourceHeaders headers) {
         return FileMetadata.read(headers.attributes().metadata(), false).accessed()
                 .filter(version.modified()::isBefore);
     }
@@ -278,6 +288,38 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.ListedKey listed, Tran
         }
     }
 
+    /** Returns whether the key has one version, and the bucket has none, so that a batch can take it. */
+    boolean isNew() throws ObjectStoreException {
+        return versions().size() == 1 && !versions().getFirst().marker() && match().latest().isEmpty();
+    }
+
+    /** Downloads a {@linkplain #isNew new} key, and leaves its commit to the batch. Returns the rest of its copy. */
+    KeyBatch.Rest addTo(ObjectImports.Batch batch) throws TransferException, ObjectStoreException {
+        SourceVersion version = versions().getFirst();
+        Tally found = new Tally();
+        try {
+            awaitTime(version);
+            new VersionCopy(this, version).run(WriteCondition.IF_ABSENT, found,
+                    (write, put, history, body) -> write.add(batch, put, history, body));
+        } catch (ObjectFailure e) {
+            return (tally, _) -> {
+                count(tally);
+                reportOmission(tally);
+                tally.report(e.kind(), name, version + ": " + e.getMessage());
+            };
+        }
+        return (tally, stored) -> {
+            if (!stored.contains(key)) {
+                copy(tally);
+                return;
+            }
+            count(tally);
+            reportOmission(tally);
+            found.findings().forEach(finding -> tally.report(finding.kind(), name, finding.detail()));
+            tally.add(Count.COPIED, version.size());
+        };
+    }
+
     /** Returns the condition for the next write: that nobody else has written in between. */
     private WriteCondition append(SourceVersion version, WriteCondition condition, Tally tally)
             throws TransferException, ObjectStoreException, ObjectFailure {
@@ -290,44 +332,13 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.ListedKey listed, Tran
             }
             return WriteCondition.IF_ABSENT;
         }
-        List<Long> parts = source.partSizes(version);
-        SourceHistory history = new SourceHistory(version.modified(), Optional.of(version.storedEtag()), parts);
-        try (BucketWriter.Write write = writer.begin(version.size())) {
-            Optional<SourceRequestLimiter.Request<Tags>> asked = source.countsTags()
-                    ? Optional.empty()
-                    : Optional.of(source.limiter().sendInBackground(() -> source.tags(version).orElse(Tags.NONE)));
-            try (SourceBody body = new SourceBody(source, version, parts, request.options())) {
-                SourceHeaders headers = body.headers();
-                Tags tags = asked.isPresent() ? asked.get().send() : source.tags(version, headers);
-                PutRequest put = new PutRequest(writer.name(), key, headers.attributes(), tags,
-                        body.algorithms(), Optional.empty(), condition,
-                        forecast.locks().of(headers.lock(), version.modified()));
-                if (headers.encryption().isPresent()) {
-                    write.encrypt();
-                }
-                ObjectStat written = write.put(put, history.withLastRead(lastRead(version, headers)), body);
-                if (!body.isVerified()) {
-                    tally.report(Kind.UNVERIFIED, name, version + ": " + body.evidence());
-                }
-                return new WriteCondition.IfMatch(written.etag());
-            }
-        } catch (SourceBody.Failed e) {
-            throw e.unwrap();
-        } catch (ObjectStoreException.ChecksumMismatch e) {
-            throw new ObjectFailure(Kind.UNREADABLE,
-                    e.algorithm() == ChecksumAlgorithm.MD5
-                            ? SourceBody.MISMATCH
-                            : "its bytes do not match its checksum: " + e.getMessage());
-        } catch (IOException | ObjectStoreException.WrongLength | IllegalArgumentException e) {
-            throw new ObjectFailure(Kind.UNREADABLE, String.valueOf(e.getMessage()));
-        } catch (ObjectStoreException.RetentionTooLong | ObjectStoreException.NotLocking e) {
-            throw new ObjectFailure(Kind.UNWRITABLE, String.valueOf(e.getMessage()));
-        } catch (ObjectStoreException.PreconditionFailed | ObjectStoreException.NoSuchKey _) {
-            throw changedByClient();
-        }
+        var written = new AtomicReference<WriteCondition>(condition);
+        new VersionCopy(this, version).run(condition, tally, (write, put, history, body) -> written
+                .set(new WriteCondition.IfMatch(write.put(put, history, body).etag())));
+        return Objects.requireNonNull(written.get());
     }
 
-    private static ObjectFailure changedByClient() {
+    static ObjectFailure changedByClient() {
         return new ObjectFailure(Kind.NEWER, "a client changed the key in the bucket meanwhile");
     }
 
@@ -349,6 +360,10 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.ListedKey listed, Tran
         boolean changed = found.filter(writer::isWrittenByThisJob).isPresent();
         if (found.isPresent()) {
             ObjectStat stat = found.get();
+            if (fresh.contains(stat)) {
+                // Another node wrote it, by a clock that is ahead.
+                fresh.doubt(key);
+            }
             // The findings of a copy that this job made after its last checkpoint are lost.
             if (changed && !SourceBody.wasSurelyVerified(version, source.head(version), stat, request.options())) {
                 tally.report(Kind.UNVERIFIED, name,
@@ -420,7 +435,9 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.ListedKey listed, Tran
         }
         Optional<ObjectStat> copy = stat(match.copy(index).get());
         List<String> differences = new ArrayList<>();
-        if (copy.isPresent()) {
+        if (copy.filter(fresh::contains).isPresent()) {
+            omissions.report(name, version, /* lacksMetadata= */ false, /* tagsWithheld= */ false, tally);
+        } else if (copy.isPresent()) {
             SourceHeaders headers = source.head(version);
             List<String> names = headers.differences(copy.get().attributes());
             if (!names.isEmpty()) {
@@ -430,7 +447,7 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.ListedKey listed, Tran
             // The copy phase has read the tags, so only a change since then is in question.
             boolean untagged = headers.showsNoTags() && !source.refusesTags() && copy.get().tags().equals(Tags.NONE);
             Optional<Tags> tags = untagged ? Optional.of(Tags.NONE) : source.tags(version);
-            omissions.report(name, version, headers, tags.isEmpty(), tally);
+            omissions.report(name, version, headers.lacksMetadata(), tags.isEmpty(), tally);
             if (lacksEncryption(headers, copy.get())) {
                 tally.report(Kind.SOURCE_ENCRYPTION, name, version + ": " + headers.encryption().orElseThrow());
             }

@@ -12,6 +12,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.line.pace.Throttle;
 import io.spillway.transfer.Excludes;
 import io.spillway.transfer.Finding.Kind;
+import io.spillway.transfer.ItemBatch;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.Transfer;
 import io.spillway.transfer.TransferException;
@@ -33,6 +34,7 @@ public final class S3Import implements Transfer {
      * limit.
      */
     static final int MAX_VERSIONS = 50_000;
+    private static final int MAX_BATCH_KEYS = 8;
 
     private final TransferRequest request;
     private final S3Source source;
@@ -43,6 +45,7 @@ public final class S3Import implements Transfer {
     private final SourceProfile profile;
     private final SourceOmissions omissions;
     private final Optional<SourceVersion> sample;
+    private final FreshCopies fresh;
 
     public S3Import(TransferRequest request, S3Source source, Bucket bucket, BucketWriter writer, Forecast forecast,
             Throttle throttle) throws TransferException {
@@ -52,6 +55,7 @@ public final class S3Import implements Transfer {
         this.writer = writer;
         this.forecast = forecast;
         this.throttle = throttle;
+        fresh = new FreshCopies(forecast.clock());
         try {
             profile = SourceProfile.of(source);
             sample = SourceProfile.sample(source, profile.versioned());
@@ -155,6 +159,18 @@ public final class S3Import implements Transfer {
         };
     }
 
+    /** A batch downloads its keys in turn, so it is only as large as still leaves one for every worker. */
+    @Override
+    public Items itemsToCopy(String after, Excludes excludes, Tally plan) {
+        // A job with a rate limit has time to ask again.
+        if (after.isEmpty() && !profile.locks() && Double.isInfinite(throttle.bytesPerSecond())) {
+            fresh.begin();
+        }
+        int batchKeys = Math.clamp(plan.get(Tally.Count.NEW).objects() / WORKERS, 1, MAX_BATCH_KEYS);
+        return ItemBatch.group(items(after, excludes), batchKeys, throttle,
+                members -> new KeyBatch(members, writer, throttle));
+    }
+
     private Item item(String name, SourceKeys.ListedKey listed) {
         List<SourceVersion> versions = listed.versions();
         Optional<ObjectKey> key = bucket.key(name);
@@ -167,7 +183,8 @@ public final class S3Import implements Transfer {
         }
         return versions.stream().flatMap(version -> writer.tooLargeReason(version.size()).stream()).findFirst()
                 .<Item>map(why -> new Skipped(name, Kind.TOO_LARGE, why, listed.cursor()))
-                .orElseGet(() -> new ImportedKey(name, key.get(), listed, request, source, omissions, bucket, writer,
+                .orElseGet(() -> new ImportedKey(name, key.get(), listed, request, source, omissions, fresh, bucket,
+                        writer,
                         forecast,
                         throttle));
     }

@@ -116,6 +116,11 @@ record SourceHeaders(SdkHttpResponse response) {
         return header("x-amz-server-side-encryption");
     }
 
+    /** Returns whether a copy of the bytes and these headers leaves nothing to compare or to report. */
+    boolean isPlain() throws ObjectFailure {
+        return !lacksMetadata() && lock().equals(ObjectLock.NONE);
+    }
+
     boolean isAws() {
         return response.matchingHeaders("server").contains("AmazonS3");
     }

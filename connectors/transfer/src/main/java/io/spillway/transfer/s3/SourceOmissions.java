@@ -17,8 +17,8 @@ import software.amazon.awssdk.core.exception.SdkException;
 
 /** Reports what a version has at the source and its copy will lack. */
 final class SourceOmissions {
-    /** A plan stops inspecting versions after this many without a finding. The comparison inspects all. */
-    private static final int SAMPLE = 1000;
+    /** A plan stops inspecting versions after this many without a finding. The comparison reports on all. */
+    private static final int SAMPLE = 100;
 
     private final S3Source source;
     private final SourceProfile profile;
@@ -51,7 +51,7 @@ final class SourceOmissions {
                 : List.of();
     }
 
-    void report(String name, SourceVersion version, SourceHeaders headers, boolean tagsWithheld, Tally tally)
+    void report(String name, SourceVersion version, boolean lacksMetadata, boolean tagsWithheld, Tally tally)
             throws TransferException {
         Set<Withheld> withheld = EnumSet.noneOf(Withheld.class);
         withheld.addAll(profile.withheld());
@@ -66,9 +66,9 @@ final class SourceOmissions {
         } catch (ObjectFailure _) {
             withheld.add(Withheld.ACL);
         }
-        if (!withheld.isEmpty() || headers.lacksMetadata()) {
+        if (!withheld.isEmpty() || lacksMetadata) {
             report(tally, Kind.WITHHELD, name,
-                    (headers.lacksMetadata() ? "metadata that HTTP cannot carry; " : "") + Withheld.describe(withheld));
+                    (lacksMetadata ? "metadata that HTTP cannot carry; " : "") + Withheld.describe(withheld));
         }
     }
 

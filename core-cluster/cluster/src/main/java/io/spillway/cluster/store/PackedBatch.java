@@ -67,7 +67,7 @@ final class PackedBatch implements ObjectImports.Batch {
     }
 
     @Override
-    public void add(PutRequest request, SourceHistory history, ObjectSource source)
+    public void add(RequestContext withEncryption, PutRequest request, SourceHistory history, ObjectSource source)
             throws ObjectStoreException, IOException {
         if (!request.container().equals(container.name()) || !request.lock().equals(ObjectLock.NONE)
                 || !request.checksums().isEmpty()
@@ -79,7 +79,7 @@ final class PackedBatch implements ObjectImports.Batch {
             throw new IOException("an object of a shared pack replaces another only from format level 27");
         }
         StoragePolicyName policy = node.choosePolicy(container, request.storagePolicy()).name();
-        Optional<BodyKey> key = encryption.newKey(container, context.encryption());
+        Optional<BodyKey> key = encryption.newKey(container, withEncryption.encryption());
         ChecksumDigest md5 = ChecksumDigest.start(ChecksumAlgorithm.MD5);
         ObjectSource body = key.isPresent()
                 ? new EncryptingSource(key.get(), source, (plain, length) -> md5.update(plain, 0, length))

@@ -195,7 +195,7 @@ final class VersionImports implements ObjectImports {
         }
 
         @Override
-        public void add(PutRequest request, SourceHistory history, ObjectSource source)
+        public void add(RequestContext withEncryption, PutRequest request, SourceHistory history, ObjectSource source)
                 throws ObjectStoreException, IOException {
             if (!request.container().equals(container.name()) || writes.containsKey(request.key())) {
                 throw new IllegalArgumentException("a batch takes distinct keys of one bucket");
@@ -204,7 +204,7 @@ final class VersionImports implements ObjectImports {
             PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), request.key());
             writes.put(request.key(), write);
             write.joinBatch(seals, placeable);
-            UncommittedVersion object = writeBody(context, write, version, request, history, source);
+            UncommittedVersion object = writeBody(withEncryption, write, version, request, history, source);
             if (object.head().size() > 0) {
                 placeable.add(object.head().storagePolicy());
             }

@@ -64,8 +64,13 @@ public interface ObjectImports {
      * stored or refused alone. Inline bodies stay in memory until the commit. For one thread.
      */
     interface Batch extends AutoCloseable {
-        /** Reads the source, and fails as {@link #importObject} does. A failure does not affect the other objects. */
-        void add(ObjectWriter.PutRequest request, SourceHistory history, ObjectSource source)
+        /**
+         * Reads the source, and fails as {@link #importObject} does. A failure does not affect the other objects.
+         *
+         * @param withEncryption the batch's context, with this object's encryption
+         */
+        void add(RequestContext withEncryption, ObjectWriter.PutRequest request, SourceHistory history,
+                ObjectSource source)
                 throws ObjectStoreException, IOException;
 
         /**
