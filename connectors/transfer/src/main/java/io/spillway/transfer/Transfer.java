@@ -70,7 +70,7 @@ public interface Transfer extends AutoCloseable {
     void finishComparison(Tally compared) throws TransferException, ObjectStoreException;
 
     /** Records what a job has copied, just before it ends. A crash may repeat the call. */
-    default void complete(Tally copied) throws ObjectStoreException {}
+    default void complete(Tally copied) throws TransferException, ObjectStoreException {}
 
     @Override
     default void close() {}

@@ -5,6 +5,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -296,6 +298,54 @@ class RepeatedOffloadIT {
         try (var opens = new FolderOpens(share.resolve("d0"))) {
             operator.askWithin(appliance, files, 0.5, "bucket", "offload", share, "once", "--wait");
             assertThat(opens.finish()).containsExactly("");
+        }
+    }
+
+    @Test
+    void aFileThatChangesDuringALongCopyOfAnotherIsReported() throws Exception {
+        List<String> names = fillShare(40);
+        run("import", "busy");
+        Path large = oldFile(share, "d0/large", 2 << 20);
+        JsonNode started = operator.ask("bucket", "import", share, "busy", "--rate", "400KB");
+        Poll.awaitThat("the read", Operator.SOON, () -> isOpenAtTheNode(large));
+        operator.ask("job", "limit", Operator.id(started), "1KB");
+
+        Files.writeString(share.resolve(names.get(1)), "another size");
+        Instant changed = Instant.now();
+        Duration plan = Duration.between(Instant.parse(started.get("created").asText()), changed);
+        Poll.awaitThat("a copy that outlasts the walk", Operator.SOON, () -> Instant.now().isAfter(changed.plus(plan)));
+        operator.ask("job", "limit", Operator.id(started), "1GB");
+
+        assertThat(operator.findings(operator.exits(4, "job", "wait", Operator.id(started))))
+                .containsExactly("different " + names.get(1));
+    }
+
+    @Test
+    void aRunWithoutChangesReplacesDeletedBackups() throws Exception {
+        fillShare(10);
+        operator.apply("backed-up", OLD);
+        Set<Path> others = listBackups();
+        run("offload", "backed-up");
+        List<Path> own = listBackups().stream().map(Path::getParent)
+                .filter(folder -> !folder.endsWith("namespace")
+                        && others.stream().noneMatch(it -> it.startsWith(folder)))
+                .toList();
+        for (Path backup : listBackups()) {
+            if (own.contains(backup.getParent())) {
+                assertThat(Files.size(backup)).as("a small bucket's backup is compressed").isLessThan(32 << 10);
+                Files.delete(backup);
+            }
+        }
+
+        run("offload", "backed-up");
+
+        assertThat(own).isNotEmpty().allMatch(listBackups().stream().map(Path::getParent).toList()::contains);
+    }
+
+    private static Set<Path> listBackups() throws IOException {
+        try (Stream<Path> files = Files.walk(home.resolve("cold"))) {
+            return files.filter(file -> file.toString().matches(".*/backups/.*\\.sqlite\\.object"))
+                    .collect(Collectors.toSet());
         }
     }
 }

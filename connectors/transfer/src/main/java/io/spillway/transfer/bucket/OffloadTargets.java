@@ -32,8 +32,12 @@ public interface OffloadTargets extends DirectTargets {
     DirectObject openObject(TransferRequest request, PolicyVersion policy, Tally.Effect move, long bytes)
             throws TransferException, ObjectStoreException;
 
-    /** Plans moves for those of these objects that are only local, as after an import. Holds and recalls win. */
-    void moveLocal(ContainerName bucket, Map<ObjectKey, Tally.Effect> moves) throws ObjectStoreException;
+    /**
+     * Plans moves for those of these objects that are only local, as after an import. Holds and recalls win. The next
+     * {@link #backUp} names the others.
+     */
+    void moveLocal(ContainerName bucket, Map<ObjectKey, Tally.Effect> moves)
+            throws TransferException, ObjectStoreException;
 
     /**
      * Returns the objects that are in no target. The next {@link #backUp} names the others.

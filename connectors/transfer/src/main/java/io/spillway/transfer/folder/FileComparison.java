@@ -56,6 +56,11 @@ final class FileComparison {
         return onlyTarget;
     }
 
+    /** Returns whether the comparison needs nothing from the share beyond the file's status. */
+    boolean isUntouched() {
+        return untouched;
+    }
+
     void forgetWalk() {
         trustsWalk = false;
         untouched = false;
@@ -148,7 +153,7 @@ final class FileComparison {
                 && FileMetadata.matchesFile(object.attributes().metadata(), file)) {
             return Optional.empty();
         }
-        if (FileAttributes.storedIn(object).flatMap(FileAttributes::topFolder)
+        if (!job.isPlain(object) && FileAttributes.storedIn(object).flatMap(FileAttributes::topFolder)
                 .filter(top -> top.depth() == job.topFolder().depth() && top.isOutdatedBy(job.topFolder()))
                 .isPresent()) {
             return Optional.of("permissions of the top folder");

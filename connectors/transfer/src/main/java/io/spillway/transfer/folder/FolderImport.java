@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.ObjectKey;
@@ -173,7 +174,9 @@ public final class FolderImport implements Transfer {
 
     @Override
     public Items itemsToCompare(String after, Excludes excludes, Tally copy) throws TransferException {
-        return mayCompareByWalk(after, copy) ? replayForComparison() : inBatchesToCompare(entries(after, excludes));
+        return mayReplayForComparison(after, copy)
+                ? replayForComparison()
+                : inBatchesToCompare(entries(after, excludes));
     }
 
     private Items entries(String after, Excludes excludes) throws TransferException {
@@ -234,27 +237,34 @@ public final class FolderImport implements Transfer {
         return after.isEmpty() && kept.isUsable();
     }
 
-    /** A job that had something to copy walks again, and so also finds the files that have changed meanwhile. */
-    public boolean mayCompareByWalk(String after, Tally copy) {
-        return copy.get(Tally.Count.UNCHANGED).equals(copy.get(Tally.Count.TOTAL)) && mayReplayWalk(after);
+    /** A job whose copy has outlasted its walk walks again, and so also finds the files that have changed meanwhile. */
+    public boolean mayReplayForComparison(String after, Tally copy) {
+        return mayReplayWalk(after)
+                && (copy.get(Tally.Count.UNCHANGED).equals(copy.get(Tally.Count.TOTAL)) || kept.isRecent());
     }
 
     /** @param listed gets the name and the status of each file that is examined again */
     public Items replayForCopy(BiConsumer<String, FileStatus> listed) throws TransferException {
-        return replay(/* readsBack= */ true, listed);
-    }
-
-    public Items replayForComparison() throws TransferException {
-        return replay(/* readsBack= */ false, (_, _) -> {});
-    }
-
-    private Items replay(boolean readsBack, BiConsumer<String, FileStatus> listed) throws TransferException {
-        requireMounted();
-        loadTopFolder();
-        return kept.replay(readsBack, (found, move) -> {
+        return replay(/* readsBack= */ true, (found, move) -> {
             listed.accept(found.name(), found.status());
             return itemOf(found, move);
-        }, this::inBatches);
+        });
+    }
+
+    /** The entries that needed work are compared as they are now, which reveals a change during their copy. */
+    public Items replayForComparison() throws TransferException {
+        return replay(/* readsBack= */ false, (found, move) -> new KeptEntry(this, found, move));
+    }
+
+    private Items replay(boolean readsBack, BiFunction<Entry.Found, Optional<Tally.Effect>, Item> itemOf)
+            throws TransferException {
+        requireMounted();
+        loadTopFolder();
+        return kept.replay(readsBack, itemOf, readsBack ? this::inBatches : this::inBatchesToExamine);
+    }
+
+    private Items inBatchesToExamine(Items entries) {
+        return ItemBatch.group(entries, BATCH_FILES, members -> new KeptEntry.Batch(this, members));
     }
 
     public Items withPackUploadsAhead(Items batches, String after, Tally plan) {

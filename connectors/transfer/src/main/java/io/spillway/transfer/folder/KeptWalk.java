@@ -46,6 +46,7 @@ public final class KeptWalk {
     private final Deque<Part> open = new ArrayDeque<>();
     private List<Step> steps = new ArrayList<>();
     private boolean whole;
+    private Instant begun = Instant.MIN;
     private Instant ended = Instant.MIN;
 
     private sealed interface Step permits KeptFile, KeptFinding, Settled, Candidate {}
@@ -99,6 +100,7 @@ public final class KeptWalk {
     /** @param isWanted false for a plan that resumes from a checkpoint, or whose job will read every file */
     synchronized void begin(boolean isWanted) {
         discard();
+        begun = clock.instant();
         whole = isWanted;
         targets.clear();
         readable.set(0);
@@ -125,6 +127,11 @@ public final class KeptWalk {
 
     synchronized boolean isUsable() {
         return whole && open.isEmpty() && clock.instant().minus(MAX_AGE).isBefore(ended);
+    }
+
+    /** Returns whether a new walk would take longer than this one is old, so that its view would hardly be newer. */
+    synchronized boolean isRecent() {
+        return isUsable() && Duration.between(ended, clock.instant()).compareTo(Duration.between(begun, ended)) <= 0;
     }
 
     private static void append(List<Step> steps, Step step) {
@@ -185,7 +192,7 @@ public final class KeptWalk {
         private final List<Step> results = new ArrayList<>();
         private boolean finished;
 
-        /** Returns false for the first file in each target. Comparing that one makes the job back up to the target. */
+        /** Returns false for the first file in each target. Copying that one makes the job back up to the target. */
         boolean hasSeenTarget(String target) {
             return !targets.add(target);
         }

@@ -135,7 +135,8 @@ final class TransferRun {
                     .withState(scheduled ? JobState.RUNNING : JobState.READY));
             return;
         }
-        if (progress.phase() == Phase.COPY) {
+        boolean copies = progress.phase() == Phase.COPY;
+        if (copies) {
             failIfShareWasFreed();
             transfer.prepare();
             if (job.estimate().compareTo(KeptWalk.MAX_AGE) > 0) {
@@ -151,9 +152,9 @@ final class TransferRun {
             progress = progress.begin(Phase.COMPARE);
             checkpoint();
         }
-        compareAndBackUp(transfer);
-        Tally compared = new Tally().addAll(progress.of(Phase.COMPARE));
-        transfer.finishComparison(compared);
+        // An offload that waits for moves repeats its comparison, and must not repeat the backup with it.
+        Tally compared = compareAndBackUp(transfer,
+                !job.request().isExport() && (copies || job.request().offload().isEmpty()));
         transfer.complete(progress.of(Phase.COPY));
         run.checkpoint(now -> {
             store.append(job.id(), Phase.COMPARE, JobStore.listed(progress.of(Phase.COMPARE)), compared.findings());
@@ -179,19 +180,21 @@ final class TransferRun {
     }
 
     /** Objects that went straight into packs survive the loss of this site only once a backup names them. */
-    private void compareAndBackUp(Transfer transfer)
+    private Tally compareAndBackUp(Transfer transfer, boolean backsUp)
             throws TransferException, ObjectStoreException, InterruptedException {
         try (var thread = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("import-backup")
                 .factory())) {
             Future<?> backup = thread.submit(() -> {
-                // An offload backs up after its comparison, which may wait for moves.
-                if (!job.request().isExport() && job.request().offload().isEmpty()) {
+                if (backsUp) {
                     transfers.tiering().directTargets().backUp(job.request().bucket());
                 }
                 return null;
             });
             runPhase(transfer, Item::compare);
+            Tally compared = new Tally().addAll(progress.of(Phase.COMPARE));
+            transfer.finishComparison(compared);
             backup.get();
+            return compared;
         } catch (ExecutionException e) {
             throw OrderedPool.rethrow(e, "the backup");
         }

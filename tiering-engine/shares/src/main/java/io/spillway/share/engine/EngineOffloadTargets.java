@@ -3,12 +3,12 @@ package io.spillway.share.engine;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.imports.DirectObject;
@@ -175,9 +175,12 @@ public record EngineOffloadTargets(EngineDirectTargets direct, TieringEngine eng
     }
 
     @Override
-    public void moveLocal(ContainerName bucket, Map<ObjectKey, Tally.Effect> moves) throws ObjectStoreException {
+    public void moveLocal(ContainerName bucket, Map<ObjectKey, Tally.Effect> moves)
+            throws TransferException, ObjectStoreException {
         ContainerEntry entry = entryOf(bucket);
-        for (Candidate object : currentVersions(entry, List.copyOf(moves.keySet()))) {
+        List<Candidate> objects = currentVersions(entry, List.copyOf(moves.keySet()));
+        requestBackups(entry, objects);
+        for (Candidate object : objects) {
             ObjectKey key = object.generation().key();
             if (object.target().isEmpty() && !object.intended()
                     && object.stays().filter(direct.clock().instant()::isBefore).isEmpty()) {
@@ -192,20 +195,24 @@ public record EngineOffloadTargets(EngineDirectTargets direct, TieringEngine eng
     public Set<ObjectKey> findLocal(ContainerName bucket, List<ObjectKey> keys)
             throws TransferException, ObjectStoreException {
         ContainerEntry entry = entryOf(bucket);
-        Set<ObjectKey> local = new HashSet<>();
-        Set<String> targets = new HashSet<>();
-        for (Candidate object : currentVersions(entry, keys)) {
-            if (object.target().isEmpty() && object.intended()) {
-                throw new TransferException.Deferred("objects of an earlier import are on their way to the target",
-                        MOVE_POLL);
-            }
-            object.target().ifPresentOrElse(targets::add, () -> local.add(object.generation().key()));
+        List<Candidate> objects = currentVersions(entry, keys).stream().filter(Candidate::local).toList();
+        if (objects.stream().anyMatch(object -> object.target().isEmpty() && object.intended())) {
+            throw new TransferException.Deferred("objects of an earlier import are on their way to the target",
+                    MOVE_POLL);
         }
-        for (String target : targets) {
-            direct.uploads().backups().beginCommit(entry.ref(), open(target));
+        // An object loses its local copy only after a backup has named the one in the target.
+        requestBackups(entry, objects);
+        return objects.stream().filter(object -> object.target().isEmpty()).map(object -> object.generation().key())
+                .collect(Collectors.toSet());
+    }
+
+    /** Has the next {@link #backUp} make or verify the bucket's backup in each target of these objects. */
+    private void requestBackups(ContainerEntry bucket, List<Candidate> objects)
+            throws TransferException, ObjectStoreException {
+        for (String target : objects.stream().flatMap(object -> object.target().stream()).distinct().toList()) {
+            direct.uploads().backups().beginCommit(bucket.ref(), open(target));
             direct.uploads().backups().endCommit();
         }
-        return local;
     }
 
     private List<Candidate> currentVersions(ContainerEntry bucket, List<ObjectKey> keys) throws ObjectStoreException {

@@ -193,7 +193,7 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
     @Override
     public Items itemsToCompare(String after, Excludes excludes, Tally copy)
             throws TransferException, ObjectStoreException {
-        return copier.mayCompareByWalk(after, copy) ? copier.replayForComparison() : items(after, excludes);
+        return copier.mayReplayForComparison(after, copy) ? copier.replayForComparison() : items(after, excludes);
     }
 
     @Override
@@ -214,12 +214,17 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
 
     @Override
     public void finishComparison(Tally compared) throws TransferException, ObjectStoreException {
-        targets.backUp(request.bucket());
         copier.finishComparison(compared);
         long dropped = planned.get(Count.DUE).objects() - compared.get(Count.DUE).objects();
         if (dropped > 0) {
             compared.add(Finding.Kind.NO_LONGER_DUE, dropped);
         }
+    }
+
+    /** The comparison may have waited for moves, which the backup beside it lacks. */
+    @Override
+    public void complete(Tally copied) throws TransferException, ObjectStoreException {
+        targets.backUp(request.bucket());
     }
 
     /** Lists each selected file behind those of its parent folders that are not listed yet. */
@@ -317,6 +322,9 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
         }
 
         private void addParents(String name) throws TransferException {
+            if (name.lastIndexOf('/') + 1 == listed.length() && name.startsWith(listed)) {
+                return;
+            }
             for (String parent : parentsOf(name, listed)) {
                 ready.add(folderItem(parent));
                 listed = parent;
