@@ -22,6 +22,7 @@ SAMPLE = Path(os.environ["SAMPLE"])
 KEYS = ("--recovery-key", SAMPLE / "recovery-key", "--customer-key", SAMPLE / "customer-key")
 sys.path.insert(0, str(TOP / "appliance/reader"))
 main = import_module("spillway_reader.cli").main
+decompress = import_module("spillway_reader.backups")._decompress
 crc32c = import_module("spillway_reader.crc").crc32c
 
 
@@ -45,6 +46,7 @@ def backups(target: Path, bucket: str) -> list[Path]:
 
 
 def edit(backup: Path, statement: str) -> None:
+    decompress(backup)
     with closing(sqlite3.connect(backup)) as database:
         database.executescript(statement)
 

@@ -24,6 +24,7 @@ import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 import io.spillway.cluster.api.account.CredentialsFile;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.tier.backup.FileSource;
+import io.spillway.tier.pack.CompressedFile;
 import io.spillway.tiering.targets.RestoreSource;
 import io.spillway.tiering.targets.TargetProviders;
 import io.spillway.tiering.targets.TargetRequest;
@@ -157,7 +158,8 @@ class EarlyRestoreTest extends DisasterScenario {
                 new TargetProviders(folder.resolve("unused"), List.of()))) {
             CloudStore store = target.target().store();
             CloudKey key = store.listAll(target.cluster() + "/backups/" + bucket + "/", 100).getLast().key();
-            try (InputStream stored = StoredSource.stream(store.open(CloudRef.newest(key), ReadRange.WHOLE))) {
+            try (InputStream stored = CompressedFile
+                    .decompress(StoredSource.stream(store.open(CloudRef.newest(key), ReadRange.WHOLE)))) {
                 String plain = new String(stored.readAllBytes(), StandardCharsets.ISO_8859_1);
                 Path damaged = Files.writeString(folder.resolve("damaged"),
                         plain.replace("in-a-damaged-row", "in-a-damaged-rox"), StandardCharsets.ISO_8859_1);

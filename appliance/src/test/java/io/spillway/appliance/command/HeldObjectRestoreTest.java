@@ -5,10 +5,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 import io.spillway.appliance.wiring.TierOnDisk;
+import io.spillway.tiering.targets.TargetRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +27,10 @@ class HeldObjectRestoreTest extends DisasterScenario {
 
     private void start() throws Exception {
         node = start("old");
-        addTarget(node, "cold", "encryption", "off");
+        // The tests count downloads by their bytes, so all backups must have one size.
+        var _ = node.routes().targets().add(new TargetRequest("cold", "directory",
+                Map.of("path", folder.resolve("cold").toString(), "encryption", "off", "compression", "off"),
+                Map.of()));
         node.createBucket("docs");
     }
 

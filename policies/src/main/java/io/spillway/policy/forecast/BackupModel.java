@@ -27,8 +27,9 @@ final class BackupModel {
      */
     private static final double SETTINGS_BYTES = 123_000;
     private static final double EMPTY_FILE_BYTES = 300_000;
+    private static final double COMPRESSED_EMPTY_FILE_BYTES = 6000;
     private static final double BYTES_PER_VERSION = 500;
-    /** Measured: the share of its rows that is left of a large file's backup after compression. */
+    /** Measured: the share of its rows that is left of a file's backup after compression. */
     private static final double COMPRESSED = 0.4;
     /** A larger file gets increments, and a full backup every {@link #FULL_BACKUP_INTERVAL}. */
     private static final double INCREMENTAL_THRESHOLD = 1 << 20;
@@ -210,7 +211,9 @@ final class BackupModel {
     private void uploadBackup(Bucket bucket, String target, boolean full) {
         BackupFolder folder = folder(bucket, target);
         if (EMPTY_FILE_BYTES + bucket.bytes < INCREMENTAL_THRESHOLD) {
-            store(folder, target, EMPTY_FILE_BYTES + bucket.bytes, DAILY_BACKUPS_KEPT, 1);
+            store(folder, target,
+                    COMPRESSED_EMPTY_FILE_BYTES + bucket.rows * COMPRESSED + Math.max(0, bucket.bytes - bucket.rows),
+                    DAILY_BACKUPS_KEPT, 1);
         } else if (full || folder.copies.isEmpty() || folder.copies.getLast().createdAt.plus(FULL_BACKUP_INTERVAL)
                 .isBefore(agenda.now())) {
             double omitted = protecting.isPresent() ? 0 : bucket.packed.getOrDefault(target, 0.0);

@@ -82,6 +82,8 @@ public final class ProtectedBucket {
     private volatile boolean ended;
     private volatile Optional<String> failure = Optional.empty();
     private volatile Instant lastReviewedAt = Instant.EPOCH;
+    /** The bucket's change mark when its recovery point last covered every write. */
+    private volatile Optional<Long> idleMark = Optional.empty();
     private long backupNanos;
     /** Whether the last round ended with its copies unfinished but advancing. */
     private volatile boolean catchingUp;
@@ -174,6 +176,11 @@ public final class ProtectedBucket {
         return isTime;
     }
 
+    /** Returns whether the bucket needs nothing before its next round, because it has not changed since it was current. */
+    boolean isIdle() {
+        return idleMark.isPresent() && idleMark.equals(ports.history().changeMark(ref()));
+    }
+
     /** Returns true a few times per interval. */
     boolean isUploadAheadDue() {
         boolean isTime = System.nanoTime() - nextUploadCheckNanos >= 0;
@@ -210,7 +217,12 @@ public final class ProtectedBucket {
     /** Updates the alarms without calling a target, so it works even while a round hangs. */
     void updateAlarms() {
         try {
-            alarms.update(ports.history().state(ref()), protectionSettings().every(), failure);
+            Optional<Long> mark = ports.history().changeMark(ref());
+            idleMark = Optional.empty();
+            History.State state = ports.history().state(ref());
+            alarms.update(state, protectionSettings().every(), failure);
+            idleMark = mark.filter(_ -> !alarms.hasWave()
+                    && (state.target().isEmpty() || state.progress().recoveryPoint().equals(Optional.of(Instant.MAX))));
         } catch (ObjectStoreException e) {
             alarms.reportUnknownState(String.valueOf(e.getMessage()));
         }

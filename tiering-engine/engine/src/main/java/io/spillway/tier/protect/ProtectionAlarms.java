@@ -108,6 +108,10 @@ public final class ProtectionAlarms {
                         .or(() -> ports.targets().movePause(target).map(Targets.MovePause::reason));
     }
 
+    synchronized boolean hasWave() {
+        return wave.isPresent();
+    }
+
     void reportUnknownState(String why) {
         ports.alarms().raise(lagSubject(bucket.name()), "is not known: " + why);
     }

@@ -80,6 +80,9 @@ public final class Protector implements AutoCloseable {
         reconcile();
         for (ProtectedBucket bucket : buckets.values()) {
             boolean isDue = bucket.isDue();
+            if (!isDue && bucket.isIdle()) {
+                continue;
+            }
             if (bucket.isAlarmCheckDue() || isDue) {
                 bucket.updateAlarms();
             }

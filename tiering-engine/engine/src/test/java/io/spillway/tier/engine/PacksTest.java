@@ -590,10 +590,14 @@ class PacksTest extends EngineScenario {
 
         node.workUntil(() -> {
             node.clock().advance(Duration.ofHours(1));
-            return location("small-11") instanceof Location.Both && location("small-00") instanceof Location.Both;
+            return isInTarget(location("small-11")) && isInTarget(location("small-00"));
         });
 
         everythingReads();
+    }
+
+    private static boolean isInTarget(Location location) {
+        return location instanceof Location.Both || location instanceof Location.Remote;
     }
 
     @Test

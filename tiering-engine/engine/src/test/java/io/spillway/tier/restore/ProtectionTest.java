@@ -136,6 +136,21 @@ class ProtectionTest extends ProtectedScenario {
     }
 
     @Test
+    void theChangeMarkOfABucketAdvancesOnlyWithItsChanges() throws Exception {
+        protect(BOTH);
+        node.put("k", bytes(1, SMALL));
+        round();
+        var history = node.engine().protector().history();
+        var bucket = node.engine().protector().protectedBuckets().getFirst().ref();
+        long mark = history.changeMark(bucket).orElseThrow();
+
+        isCurrent();
+        assertThat(history.changeMark(bucket)).contains(mark);
+        node.put("k", bytes(2, SMALL));
+        assertThat(history.changeMark(bucket).orElseThrow()).isGreaterThan(mark);
+    }
+
+    @Test
     void anIdleBucketMakesNoRequest() throws Exception {
         protect(BOTH);
         node.put("k", bytes(1, SMALL));

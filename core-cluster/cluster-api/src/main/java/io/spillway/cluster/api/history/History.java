@@ -38,6 +38,9 @@ public interface History {
     /** Returns a bucket's state with one short read. It also works for a deleted bucket that still has a history. */
     State state(ContainerRef bucket) throws ObjectStoreException;
 
+    /** Returns a number that differs after any change of the bucket, without a read; empty on a node without the bucket. */
+    Optional<Long> changeMark(ContainerRef bucket);
+
     /**
      * A bucket's history and protection.
      *

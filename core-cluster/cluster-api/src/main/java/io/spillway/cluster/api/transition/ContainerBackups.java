@@ -82,7 +82,7 @@ public interface ContainerBackups {
     * A backup in a scratch file.
     *
     * @param mark lets a later backup build on this one; empty if changes are not tracked
-    * @param compressible whether it belongs to a chain, at a format level whose restore decompresses backups
+    * @param compressible whether the format level lets a backup of its kind be compressed
     */
     record BackupFile(long sequence, Optional<Long> mark, boolean incremental, boolean compressible) {}
 

@@ -175,7 +175,7 @@ public final class DirectoryBackups implements ContainerBackups, NamespaceBackup
             }
             return new BackupFile(ContainerFile.lastChangeOf(copy),
                     kind == Kind.FULL ? Optional.empty() : Optional.of(BackupIncrement.markOf(copy)),
-                    kind == Kind.INCREMENT, compact);
+                    kind == Kind.INCREMENT, compact || router.level().isAtLeast(FormatLevel.V27));
         } catch (UnusableBackupException | DamagedFileException e) {
             throw new ObjectStoreException.Damaged("bucket " + container
                     + " cannot be backed up, its copy is damaged: " + e.getMessage(), e);

@@ -62,6 +62,11 @@ public final class DirectoryHistory implements History, ProtectionQueue, LaterWr
     }
 
     @Override
+    public Optional<Long> changeMark(ContainerRef bucket) {
+        return router.changeMark(bucket);
+    }
+
+    @Override
     public Totals totals(ContainerRef bucket) throws ObjectStoreException {
         return router.scan(bucket, ContainerReads::historyTotals);
     }

@@ -69,6 +69,7 @@ public final class GroupApplier implements BatchApplier {
     private final DamageHandler damageHandler;
     private final RootFeed feed;
     private final RecentUsage usage = new RecentUsage();
+    private final ChangeMarks marks = new ChangeMarks();
     /** Held while an entry is applied or a file is replaced. */
     private final ReentrantLock applyLock = new ReentrantLock();
     private volatile LogPosition appliedPosition = LogPosition.START;
@@ -111,6 +112,10 @@ public final class GroupApplier implements BatchApplier {
 
     public RecentUsage usage() {
         return usage;
+    }
+
+    public ChangeMarks marks() {
+        return marks;
     }
 
     public RootFeed feed() {
@@ -245,6 +250,7 @@ public final class GroupApplier implements BatchApplier {
         applyLock.lock();
         try {
             files.containers().replace(ref, repair.catchUp(appliedPosition.index()));
+            marks.advance(ref);
             usage.remove(ref);
             files.index().update(appliedPosition,
                     Map.of(ref, files.containers().withOpenFile(ref, ContainerFile::work)));
@@ -260,6 +266,7 @@ public final class GroupApplier implements BatchApplier {
         applyLock.lock();
         try {
             time = Math.max(time, lastOperation.toEpochMilli());
+            marks.advance(ref);
             usage.remove(ref);
             files.index().update(appliedPosition,
                     Map.of(ref, files.containers().withOpenFile(ref, ContainerFile::work)));
@@ -311,6 +318,7 @@ public final class GroupApplier implements BatchApplier {
                 bucket -> storeOutcomesAt(outcomes, bucket.getValue(),
                         applyToContainer(position, bucket.getKey(), operationsAt(operations, bucket.getValue()),
                                 works)));
+        byContainer.keySet().forEach(marks::advance);
         files.index().update(position, works);
         synchronized (appliedMonitor) {
             // A reopened log replays entries that the files already contain.

@@ -284,6 +284,12 @@ public final class DirectoryRouter {
         T from(int group) throws IOException;
     }
 
+    /** Returns the bucket's change mark, or nothing if this node has no replica of it. */
+    public Optional<Long> changeMark(ContainerRef bucket) {
+        return soleGroup().or(() -> localReplica(root.bucketHomeOf(bucket).group()))
+                .map(group -> group.applier().marks().of(bucket));
+    }
+
     private <T> T routeRead(ContainerRef bucket, Function<ContainerFile, T> here, RemoteRead<T> there)
             throws ObjectStoreException {
         Optional<DirectoryGroup> only = soleGroup();
