@@ -6,8 +6,10 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
+import io.spillway.admin.AdminClient;
 import io.spillway.appliance.command.SpillwayCommand;
 import io.spillway.cli.common.ExitCode;
 import io.spillway.cluster.api.text.PrintableWriter;
@@ -32,6 +34,10 @@ public final class Main {
             err.println("spillway: an argument is not valid " + System.getProperty("sun.jnu.encoding")
                     + ", the encoding of this locale; set LC_ALL to an installed locale that matches the argument");
             System.exit(ExitCode.USAGE);
+        }
+        if (arguments.length > 0 && !arguments[0].equals("serve")) {
+            // Most commands exchange JSON. Building its mapper takes as long as parsing the arguments, so both overlap.
+            Thread.ofPlatform().daemon().name("json-mapper").start(() -> AdminClient.write(List.of()));
         }
         System.exit(SpillwayCommand.run(out, err, arguments));
     }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Gatherers;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudRef;
@@ -20,6 +21,8 @@ import software.amazon.awssdk.services.s3.model.S3Error;
 final class S3Removals {
     /** The id of an object that came before its bucket kept versions. */
     static final String UNVERSIONED = "null";
+    /** Each takes two round trips. */
+    private static final int CONCURRENT_DELETES = 16;
 
     private final S3Bucket bucket;
     private final S3Reads reads;
@@ -114,15 +117,11 @@ final class S3Removals {
         };
     }
 
-    private List<Removal> deleteTagged(List<ExactRef> refs) throws CloudException {
-        List<Removal> removals = new ArrayList<>();
-        for (ExactRef ref : refs) {
-            removals.add(switch (ref.generation()) {
-                case Generation.Tagged tagged -> deleteTagged(ref, tagged);
-                case Generation.Version _ -> wrongKind(ref, "the bucket has no versions; name it by its entity tag");
-            });
-        }
-        return removals;
+    private List<Removal> deleteTagged(List<ExactRef> refs) {
+        return refs.stream().gather(Gatherers.mapConcurrent(CONCURRENT_DELETES, ref -> switch (ref.generation()) {
+            case Generation.Tagged tagged -> deleteTagged(ref, tagged);
+            case Generation.Version _ -> wrongKind(ref, "the bucket has no versions; name it by its entity tag");
+        })).toList();
     }
 
     /** Checks the ETag in a separate request, because many services silently ignore conditions on deletes. */

@@ -85,12 +85,20 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
 
     /** The versions among these whose bytes are known to be damaged or gone. */
     public Set<VersionId> findLost(ContainerEntry bucket, List<ObjectStat> objects) throws ObjectStoreException {
-        if (!mayHaveDamage(bucket.ref())) {
+        boolean hasSigns = hasSignsOfDamage(bucket.ref());
+        if (!hasSigns && !chunks.mayHaveFaults()) {
             return Set.of();
         }
+        Map<VersionId, Candidate> current = candidates
+                .current(bucket.ref(), objects.stream().map(object -> object.ref().key()).distinct().toList()).stream()
+                .flatMap(Optional::stream)
+                .collect(Collectors.toMap(version -> version.generation().version(), version -> version));
         List<Candidate> versions = new ArrayList<>();
         for (ObjectStat object : objects) {
-            candidates.findVersion(bucket.ref(), object.ref().key(), object.version()).ifPresent(versions::add);
+            Optional<Candidate> version = current.containsKey(object.version())
+                    ? Optional.of(current.get(object.version()))
+                    : candidates.findVersion(bucket.ref(), object.ref().key(), object.version());
+            version.filter(found -> hasSigns || found.local()).ifPresent(versions::add);
         }
         return findLosses(bucket, versions).entrySet().stream().filter(loss -> loss.getValue().isDamage())
                 .map(Map.Entry::getKey).collect(Collectors.toSet());
@@ -98,8 +106,12 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
 
     /** False if a walk over the bucket would find no damage. */
     boolean mayHaveDamage(ContainerRef bucket) throws ObjectStoreException {
-        return chunks.mayHaveFaults() || packs.mayBeDamaged(bucket) || !suspectVersions(bucket).isEmpty()
-                || !markedLost(bucket).isEmpty();
+        return chunks.mayHaveFaults() || hasSignsOfDamage(bucket);
+    }
+
+    /** Returns whether an audit, a read or a move has found damage. Without that, only a volume can have lost a version. */
+    private boolean hasSignsOfDamage(ContainerRef bucket) throws ObjectStoreException {
+        return packs.mayBeDamaged(bucket) || !suspectVersions(bucket).isEmpty() || !markedLost(bucket).isEmpty();
     }
 
     /** The versions that the volumes should hold and cannot serve, whether or not a target has a copy. */
