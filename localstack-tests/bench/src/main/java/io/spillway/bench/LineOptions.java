@@ -84,6 +84,9 @@ final class LineOptions {
     @Option(names = "--line-rate", defaultValue = "110MiB",
             description = "for the part LINE: per second in each direction; default: ${DEFAULT-VALUE}")
     private Size lineRate = new Size(0);
+    @Option(names = "--timeline", description = "Print each request of the part line, with its time.")
+    boolean timeline;
+
     @Option(names = "--loopback", description = "for the part LINE: no delay and no rate limit")
     private boolean loopback;
 

@@ -29,6 +29,9 @@ record LineTransfers(Testbed bed, LineOptions options, Path minio, Path rclone,
             LineObjects objects = LineObjects.of(kind, options.size);
             bed.withFolder("line", folder -> {
                 try (LongLine line = new LongLine()) {
+                    if (options.timeline) {
+                        line.printRequests();
+                    }
                     Rows rows = new Rows(line, objects, new LineMeter(line, options.shape(), objects, report, profiler),
                             folder.toAbsolutePath());
                     if (kind.isB2()) {

@@ -75,7 +75,9 @@ final class Minio implements AutoCloseable {
                 minio.launch(program, Files.createDirectories(folder).toAbsolutePath(), endpoint, environment);
             }
             for (URI endpoint : minio.endpoints) {
-                awaitReady(endpoint);
+                // A node that could be taken down for maintenance sees the drives of all others.
+                awaitReady(endpoint
+                        .resolve("/minio/health/cluster" + (minio.endpoints.size() > 2 ? "?maintenance=true" : "")));
             }
             return minio;
         } catch (IOException | InterruptedException e) {
@@ -102,7 +104,7 @@ final class Minio implements AutoCloseable {
     private static void awaitReady(URI endpoint) throws IOException, InterruptedException {
         long end = System.nanoTime() + START_TIMEOUT.toNanos();
         while (true) {
-            try (InputStream _ = endpoint.resolve("/minio/health/cluster").toURL().openStream()) {
+            try (InputStream _ = endpoint.toURL().openStream()) {
                 return;
             } catch (IOException e) {
                 if (System.nanoTime() - end > 0) {

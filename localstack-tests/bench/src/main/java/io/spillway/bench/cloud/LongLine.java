@@ -85,6 +85,8 @@ public final class LongLine implements AutoCloseable {
     private final AtomicLong connections = new AtomicLong();
     private final long origin = System.nanoTime();
     private volatile Shape shape = Shape.NONE;
+    private volatile long shapedAt;
+    private volatile boolean printsRequests;
     private volatile boolean closed;
 
     /** Starts without delay or limit. */
@@ -94,6 +96,7 @@ public final class LongLine implements AutoCloseable {
 
     /** Applies to open connections too. */
     public void shape(Shape next) {
+        shapedAt = now();
         shape = next;
     }
 
@@ -121,8 +124,18 @@ public final class LongLine implements AutoCloseable {
         return Map.copyOf(kinds);
     }
 
+    /** Prints each request that crosses the long line, with the seconds since the line became long. */
+    public void printRequests() {
+        printsRequests = true;
+    }
+
+    private static String firstLine(ByteBuffer request) {
+        return StandardCharsets.US_ASCII.decode(request.slice(0, Math.min(request.limit(), 200))).toString().lines()
+                .findFirst().orElseThrow();
+    }
+
     private static String kindOf(ByteBuffer request) {
-        String start = StandardCharsets.US_ASCII.decode(request.slice(0, Math.min(request.limit(), 128))).toString();
+        String start = firstLine(request);
         return LISTING.matcher(start).lookingAt() ? "LIST" : start.substring(0, start.indexOf(' '));
     }
 
@@ -258,6 +271,9 @@ public final class LongLine implements AutoCloseable {
             if (direction.equals(up) && METHODS.stream().anyMatch(method -> method.mismatch(bytes) == method.limit())) {
                 requests.incrementAndGet();
                 kinds.merge(kindOf(bytes), 1L, Long::sum);
+                if (printsRequests && !shape.equals(Shape.NONE)) {
+                    System.err.printf("%7.3f %s%n", (now - shapedAt) / 1e9, firstLine(bytes));
+                }
             }
             direction.bytes.addAndGet(count);
             direction.busyUntil = Math.max(direction.busyUntil, now) + (long) (count * 1e9 / shape.totalRate());
