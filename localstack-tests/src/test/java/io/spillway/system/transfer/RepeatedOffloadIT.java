@@ -306,13 +306,14 @@ class RepeatedOffloadIT {
         List<String> names = fillShare(40);
         run("import", "busy");
         Path large = oldFile(share, "d0/large", 2 << 20);
+        Instant asked = Instant.now();
         JsonNode started = operator.ask("bucket", "import", share, "busy", "--rate", "400KB");
         Poll.awaitThat("the read", Operator.SOON, () -> isOpenAtTheNode(large));
         operator.ask("job", "limit", Operator.id(started), "1KB");
 
         Files.writeString(share.resolve(names.get(1)), "another size");
         Instant changed = Instant.now();
-        Duration plan = Duration.between(Instant.parse(started.get("created").asText()), changed);
+        Duration plan = Duration.between(asked, changed);
         Poll.awaitThat("a copy that outlasts the walk", Operator.SOON, () -> Instant.now().isAfter(changed.plus(plan)));
         operator.ask("job", "limit", Operator.id(started), "1GB");
 
