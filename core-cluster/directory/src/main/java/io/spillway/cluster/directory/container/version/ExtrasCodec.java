@@ -108,7 +108,7 @@ public final class ExtrasCodec {
             return DICTIONARY.get(-1 - length);
         }
         in.position(in.position() + length);
-        return new String(in.array(), in.position() - length, length, StandardCharsets.UTF_8);
+        return new String(in.array(), in.arrayOffset() + in.position() - length, length, StandardCharsets.UTF_8);
     }
 
     /** Writes a zigzag varint. */
