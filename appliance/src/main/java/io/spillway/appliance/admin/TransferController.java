@@ -1,5 +1,6 @@
 package io.spillway.appliance.admin;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import io.micronaut.http.annotation.Error;
 import io.micronaut.http.annotation.Get;
 import io.micronaut.http.annotation.PathVariable;
 import io.micronaut.http.annotation.Post;
+import io.micronaut.http.annotation.QueryValue;
 import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
@@ -142,10 +144,22 @@ public class TransferController {
                 .filter(job -> RequestNamespace.contains(job.request().account())).map(TransferAnswers::of).toList();
     }
 
-    /** The plan, progress and report of a transfer. */
+    /**
+     * The plan, progress and report of a transfer.
+     *
+     * @param wait delays the response until the transfer stops planning or running, for at most a second
+     */
     @Get("/transfers/{id}")
     @Needs(Role.VIEWER)
-    TransferAnswer find(@PathVariable String id) {
+    TransferAnswer show(@PathVariable String id, @QueryValue(defaultValue = "false") boolean wait)
+            throws InterruptedException {
+        if (wait) {
+            requests.jobs().awaitRun(id, Duration.ofSeconds(1));
+        }
+        return find(id);
+    }
+
+    private TransferAnswer find(String id) {
         // A share keeps its last offload after the job history has dropped it.
         return requests.jobs().find(id).or(() -> requests.jobs().shares().list().stream().map(OffloadedShare::last)
                 .filter(last -> last.id().equals(id) && RequestNamespace.contains(last.request().account())).findAny())

@@ -45,7 +45,7 @@ public final class TransferWatch implements AutoCloseable {
     public TransferAnswer until(TransferAnswer first, Predicate<TransferAnswer> isDone, Optional<Duration> limit)
             throws Exception {
         ActivityWatch watch = activity(first);
-        return poll(first, TransferCalls.show(first.transfer()), isDone, job -> {
+        return poll(first, TransferCalls.await(first.transfer()), isDone, job -> {
             String measured = job.phase() == TransferAnswer.Phase.COPY && job.problem() == null ? watch.progress() : "";
             return measured.isEmpty()
                     ? TransferText.progress(job)

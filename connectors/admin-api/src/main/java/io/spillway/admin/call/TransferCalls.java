@@ -50,6 +50,11 @@ public final class TransferCalls {
         return Call.get(TransferAnswer.class, "/v1/transfers/%s", id);
     }
 
+    /** Answers as soon as the transfer stops planning or running, or else after a second. */
+    public static Call<TransferAnswer> await(String id) {
+        return show(id).with(Map.of("wait", true));
+    }
+
     public static Call<FindingAnswer[]> findings(String id) {
         return Call.get(FindingAnswer[].class, "/v1/transfers/%s/findings", id);
     }

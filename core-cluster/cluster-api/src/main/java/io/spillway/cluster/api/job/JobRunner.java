@@ -185,6 +185,14 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
         return row(id).map(row -> withLiveProgress(read(id, row)));
     }
 
+    /** Waits until the job leaves its state, for at most the timeout. It returns at once if this node does not run the job. */
+    public final void awaitRun(String id, Duration timeout) throws InterruptedException {
+        JobRun<J> run = runs.get(id);
+        if (run != null) {
+            run.thread.join(timeout.toMillis());
+        }
+    }
+
     /** Returns whether a job's steps keep failing, or the job needs an operator to continue. */
     public final boolean isBlocked(String id) {
         JobRun<J> run = runs.get(id);

@@ -2,11 +2,13 @@ package io.spillway.cluster.api.job;
 
 import java.io.EOFException;
 import java.net.ConnectException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -126,6 +128,21 @@ class JobRunnerTest implements JobContract, Ticker {
                 runner.control("1", JobAction.CANCEL);
             }
         })).isEqualTo("CANCELLED 2");
+    }
+
+    @Test
+    void aWaitForARunEndsWithTheRunOrItsTimeout() throws Exception {
+        var mayStep = new CountDownLatch(1);
+        inStep = mayStep::await;
+        runner.start();
+        String id = create();
+
+        runner.awaitRun(id, Duration.ofMillis(10));
+        assertThat(texts.find(id)).contains("RUNNING 0");
+
+        mayStep.countDown();
+        runner.awaitRun(id, Duration.ofMinutes(1));
+        assertThat(texts.find(id)).contains("DONE 3");
     }
 
     @Test
