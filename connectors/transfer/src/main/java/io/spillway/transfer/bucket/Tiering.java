@@ -1,5 +1,6 @@
 package io.spillway.transfer.bucket;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -40,8 +41,12 @@ public interface Tiering {
 
     OffloadTargets offloadTargets();
 
-    /** Returns a lookup of lost objects, valid for one attempt of a job. */
-    Losses losses() throws ObjectStoreException;
+    /**
+     * Returns a lookup of lost objects in one bucket, valid for one attempt of a job.
+     *
+     * @param maxAge for how long the lookup may trust that the bucket has no sign of damage
+     */
+    Losses losses(Duration maxAge) throws ObjectStoreException;
 
     /** Finds objects that are still listed but whose data is lost. It reads only metadata. */
     interface Losses {

@@ -171,7 +171,7 @@ public record AllowedFolders(String setting, Supplier<List<Path>> roots, Supplie
     }
 
     private void requireAllowed(Path path, boolean granted) throws Refused {
-        List<Path> allowed = roots.get();
+        List<Path> allowed = granted ? List.of() : roots.get();
         if (!granted && allowed.stream().map(AllowedFolders::resolved).noneMatch(path::startsWith)) {
             throw new Refused("this folder is not in " + setting + (allowed.isEmpty() ? "" : " (now " + allowed + ")")
                     + "; allow it on each node with: spillway node folder add "

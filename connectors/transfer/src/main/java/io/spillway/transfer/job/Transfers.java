@@ -1,5 +1,6 @@
 package io.spillway.transfer.job;
 
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -48,11 +49,16 @@ import io.spillway.transfer.s3.S3Source;
 public record Transfers(ObjectStore store, ObjectImports imports, BatchReads reads, Tiering tiering,
         AllowedFolders sources, AllowedFolders destinations, ShareTransfers shares,
         int threads, InstantSource clock, FormatLevels levels) {
+    /** A plan's verdict on a file is older than this by the end of its walk anyway. */
+    private static final Duration PLAN_EVIDENCE_AGE = Duration.ofMillis(200);
+
     Transfer open(TransferJob job, Map<String, String> credentials, FreeSpace space, Throttle throttle,
             ShareTransfers.Opener shareOpener, KeptWalk walk)
             throws TransferException, ObjectStoreException {
         TransferRequest request = job.request();
-        Bucket bucket = new Bucket(store, reads, request, tiering.losses(),
+        // The later phases read objects back, and must see at once what their own reads have found.
+        Duration maxAge = job.progress().phase() == TransferJob.Phase.PLAN ? PLAN_EVIDENCE_AGE : Duration.ZERO;
+        Bucket bucket = new Bucket(store, reads, request, tiering.losses(maxAge),
                 new ReadBack(store, reads, request, job.id(),
                         job.progress().of(TransferJob.Phase.PLAN).get(Tally.Count.UNCHANGED).objects(), throttle));
         if (!request.isExport() && bucket.exists() && bucket.versioning() == Versioning.SUSPENDED

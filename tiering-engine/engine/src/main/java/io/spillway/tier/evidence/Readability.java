@@ -86,9 +86,6 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
     /** The versions among these whose bytes are known to be damaged or gone. */
     public Set<VersionId> findLost(ContainerEntry bucket, List<ObjectStat> objects) throws ObjectStoreException {
         boolean hasSigns = hasSignsOfDamage(bucket.ref());
-        if (!hasSigns && !chunks.mayHaveFaults()) {
-            return Set.of();
-        }
         Map<VersionId, Candidate> current = candidates
                 .current(bucket.ref(), objects.stream().map(object -> object.ref().key()).distinct().toList()).stream()
                 .flatMap(Optional::stream)
@@ -105,7 +102,7 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
     }
 
     /** False if a walk over the bucket would find no damage. */
-    boolean mayHaveDamage(ContainerRef bucket) throws ObjectStoreException {
+    public boolean mayHaveDamage(ContainerRef bucket) throws ObjectStoreException {
         return chunks.mayHaveFaults() || hasSignsOfDamage(bucket);
     }
 

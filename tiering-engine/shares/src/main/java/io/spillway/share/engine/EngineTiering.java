@@ -1,9 +1,12 @@
 package io.spillway.share.engine;
 
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 import io.spillway.cluster.api.alarm.AlarmKind;
@@ -79,8 +82,19 @@ public record EngineTiering(PolicyRegistry policies, PolicyScheduler runs, Tieri
     }
 
     @Override
-    public Losses losses() throws ObjectStoreException {
-        return (bucket, objects) -> engine.readability()
-                .findLost(find(bucket).orElseThrow(() -> new ObjectStoreException.NoSuchContainer(bucket)), objects);
+    public Losses losses(Duration maxAge) throws ObjectStoreException {
+        var intactUntil = new AtomicLong(System.nanoTime());
+        return (bucket, objects) -> {
+            long now = System.nanoTime();
+            if (now - intactUntil.get() < 0) {
+                return Set.of();
+            }
+            var entry = find(bucket).orElseThrow(() -> new ObjectStoreException.NoSuchContainer(bucket));
+            if (engine.readability().mayHaveDamage(entry.ref())) {
+                return engine.readability().findLost(entry, objects);
+            }
+            intactUntil.set(now + maxAge.toNanos());
+            return Set.of();
+        };
     }
 }
