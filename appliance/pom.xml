@@ -15,8 +15,6 @@
     <!-- ArchUnit's model of all classes takes about 450 MiB. -->
     <tests.heap>1200m</tests.heap>
     <launcher.lib>${project.build.directory}/spillway/lib</launcher.lib>
-    <!-- Cluster traffic in the AOT training. The MinIO benchmark sets it; packages train on their own. -->
-    <spillway.training.seconds>0</spillway.training.seconds>
   </properties>
 
   <dependencies>
@@ -218,7 +216,6 @@
                     <argument>${java.home}</argument>
                     <argument>${project.build.directory}/spillway</argument>
                     <argument>${project.build.directory}/training</argument>
-                    <argument>${spillway.training.seconds}</argument>
                   </arguments>
                 </configuration>
               </execution>

@@ -18,10 +18,6 @@ fi
 # MinIO's nodes refuse loopback addresses, so both sides run in a network namespace that has another address on lo.
 isolated=(env)
 if [[ " $* " =~ [\ ,=](minio|MINIO)[\ ,] ]]; then
-  if [[ ${SPILLWAY_BUILD:-auto} != never ]]; then
-    echo "bench: training the AOT cache on a cluster, as packages do; SPILLWAY_BUILD=never skips this" >&2
-    ./mvnw -B -ntp -q -pl appliance,localstack-tests/bench -am package -Ptrain -DskipTests -Dspillway.training.seconds=60 >&2
-  fi
   isolated=(unshare --map-root-user --net sh -c 'ip link set lo up && ip address add 192.0.2.1/32 dev lo && exec "$@"' sh)
 fi
 

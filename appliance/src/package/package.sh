@@ -34,7 +34,7 @@ install -m 755 "$top/appliance/reader/spillway-reader.py" "$tree/reader"
 install -m 644 "$sources"/licenses/* "$tree/doc"
 cp -r "$top"/docs "$tree/doc"
 chmod -R u=rwX,go=rX "$tree/doc"
-"$top/appliance/src/package/train.sh" "$tree/runtime" "$tree" "$work/training" 60 >"$target/packages.log" 2>&1 \
+"$top/appliance/src/package/train.sh" "$tree/runtime" "$tree" "$work/training" >"$target/packages.log" 2>&1 \
     || { tail -n 1 "$target/packages.log" >&2; exit 1; }
 grep 'there is no AOT cache' "$target/packages.log" >&2 || true
 rm -rf "$work/training"

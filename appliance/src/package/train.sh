@@ -3,7 +3,7 @@
 # A failed training kills itself, so that it leaves no cache.
 set -euo pipefail
 
-usage="usage: train.sh JAVA_HOME TREE WORK_FOLDER [SECONDS_OF_CLUSTER_LOAD]"
+usage="usage: train.sh JAVA_HOME TREE WORK_FOLDER"
 java=${1:?$usage}/bin/java tree=${2:?$usage} parent=${3:?$usage}
 # Appliances may start, and another training may run, while this one writes. So the caches get their names only when complete.
 mkdir -p "$parent"
@@ -22,7 +22,7 @@ fi
 
 # No machine code in the cache: it would crash a processor with fewer features.
 "$java" -XX:+UseSerialGC -Xmx512m "-XX:AOTCacheOutput=$work/startup.aot" -Xlog:disable -Xlog:all=error:stderr \
-    -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching "-Dspillway.training.seconds=${4:-0}" \
+    -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching \
     --add-exports=java.base/jdk.internal.module=ALL-UNNAMED \
     --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -cp "$tree/lib/*" \
     io.spillway.appliance.training.Training "$work/appliance" "$work/commands.aot" </dev/null &
@@ -30,6 +30,6 @@ wait $!
 find "$work" -maxdepth 1 -name '*.aot' -size +0 -exec mv -f {} "$tree" ';'
 # JDK 25 exits with 0 and leaves an empty file if it cannot write a cache.
 if [[ -e $work/startup.aot ]]; then
-    echo "the JVM could not write the AOT cache, which holds at most 24,576 method types; train fewer commands" >&2
+    echo "the JVM could not write the AOT cache, which holds at most 24,576 method types; see CONTRIBUTING.md" >&2
     exit 1
 fi

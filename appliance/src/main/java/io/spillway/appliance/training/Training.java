@@ -21,16 +21,15 @@ import io.spillway.cluster.api.file.FileTrees;
  * Starts an appliance, puts and reads objects, imports, tiers, exports and recalls a share, and ends. Its JVM writes an
  * AOT cache (JEP 514) at its end. The commands that ask the appliance run in a JVM that writes a cache of its own: each
  * class in a cache makes every start from it a little longer, and a command needs few of the appliance's.
+ *
+ * <p>JDK 25 writes no cache that links more than about 10,000 lambdas, so the dashboard and clusters are not trained.
  */
 public final class Training {
     private static final Pattern READY_PATTERN = Pattern.compile("ready s3=(\\S+) admin=\\S+ data=.*");
-    private static final Pattern PAGES_PATTERN = Pattern.compile("pages (\\S+).*");
     private static final String BUCKET = "training";
     private static final String NO_CACHE = "there is no AOT cache, and starts take longer: ";
-    /** How long a cluster is loaded. Packages and benchmarks set it; other builds skip that part. */
-    private static final Duration CLUSTER_LOAD = Duration.ofSeconds(Long.getLong("spillway.training.seconds", 0));
     /** This is far above the usual training time, and below the build's timeout. */
-    private static final Duration TIMEOUT = Duration.ofMinutes(10).plus(CLUSTER_LOAD);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private Training() {}
 
@@ -48,7 +47,8 @@ public final class Training {
         } catch (Exception e) {
             abort(e.toString());
         }
-        System.exit(0);
+        // An orderly stop would wait for the target that the appliance's own gateway serves.
+        Runtime.getRuntime().halt(0);
     }
 
     /** Exits without writing a cache, because a partial cache can crash every later start. */
@@ -79,9 +79,7 @@ public final class Training {
 
     private static void run(Path work, Path commands) throws Exception {
         Path data = work.resolve("data");
-        BufferedReader output = serve(data);
-        URI s3 = readAnnouncedAddress(output, READY_PATTERN);
-        URI login = readAnnouncedAddress(output, PAGES_PATTERN);
+        URI s3 = readS3Address(serve(data));
         TrainingClient.run(s3, data.resolve("credentials"), BUCKET);
         Process asking = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC", "-XX:AOTCacheOutput=" + commands, "-Xlog:disable", "-Xlog:all=error:stderr",
@@ -96,13 +94,6 @@ public final class Training {
             throw new IOException("the commands ended with " + code);
         }
         restoreFromS3(work, data, s3);
-        TrainingClient.visitDashboard(login, BUCKET);
-        if (CLUSTER_LOAD.isPositive()) {
-            ClusterTraining.run(data, s3, BUCKET, CLUSTER_LOAD);
-            // The first node has no quorum now, so an orderly stop would wait for timeouts. Halting writes the cache
-            // too.
-            Runtime.getRuntime().halt(0);
-        }
     }
 
     /**
@@ -110,38 +101,31 @@ public final class Training {
      * own gateway stands in for the cloud.
      */
     private static void restoreFromS3(Path work, Path data, URI s3) throws IOException {
-        List<Object> place = List.of("--type", "s3", "--bucket", BUCKET, "--prefix", "far/", "--endpoint", s3,
-                "--credentials", data.resolve("credentials"));
-        List<Object> appliance = List.of("--data", data);
         TrainingCommands.run(
                 List.of("backup", "export", "share/folder-1", work.resolve("from-backup"), "--from", "cold",
                         "--type", "directory", "--path", work.resolve("cold"), "--recovery-key",
                         work.resolve("recovery-key")),
                 List.of("--scratch", work));
-        TrainingCommands.run(List.of("target", "add", "far", "--data", data), place);
-        TrainingCommands.run(List.of("backup", "create", "--to", "far"), appliance);
         TrainingCommands.run(List.of("backup", "restore", "--read-only", "--buckets", "share", "--from", "far",
                 "--recovery-key", work.resolve("recovery-key"), "--master-key", data.resolve("master.key"), "--data",
-                work.resolve("view")), place);
-        TrainingCommands.run(List.of("target", "remove", "far", "--yes"), appliance);
+                work.resolve("view")), TrainingCommands.s3Target(data.toString(), BUCKET, s3.toString()));
     }
 
     /** Starts the appliance on a thread of its own, which the end of the process stops. */
     private static BufferedReader serve(Path data) throws IOException {
-        String address = ClusterTraining.freeAddress();
         PipedReader output = new PipedReader();
         PrintWriter out = new PrintWriter(new PipedWriter(output), true);
         Thread.ofPlatform().daemon().name("training-serve").start(() -> {
             SpillwayCommand.run(out, new PrintWriter(System.err, true, StandardCharsets.UTF_8), "serve", "--data",
-                    data.toString(), "--s3", "127.0.0.1:0", "--admin", "127.0.0.1:0", "--set", address);
+                    data.toString(), "--s3", "127.0.0.1:0", "--admin", "127.0.0.1:0");
             out.close();
         });
         return new BufferedReader(output);
     }
 
-    private static URI readAnnouncedAddress(BufferedReader output, Pattern form) throws IOException {
+    private static URI readS3Address(BufferedReader output) throws IOException {
         String line = output.readLine();
-        Matcher found = form.matcher(line == null ? "" : line);
+        Matcher found = READY_PATTERN.matcher(line == null ? "" : line);
         if (!found.matches()) {
             throw new IOException("the appliance did not start; it said " + line);
         }

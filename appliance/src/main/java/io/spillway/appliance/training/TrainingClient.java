@@ -1,13 +1,8 @@
 package io.spillway.appliance.training;
 
 import java.io.IOException;
-import java.net.CookieManager;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
@@ -20,7 +15,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/** Puts, lists, reads and deletes objects of several sizes, and looks at the pages. */
+/** Puts, lists, reads and deletes objects of several sizes. */
 final class TrainingClient {
     private static final int[] OBJECT_SIZES = {0, 4 << 10, 300 << 10, 3 << 20};
     /** This many rounds make the JVM treat the request path as hot. */
@@ -28,7 +23,7 @@ final class TrainingClient {
 
     private TrainingClient() {}
 
-    static StaticCredentialsProvider credentials(Path file) throws IOException {
+    private static StaticCredentialsProvider credentials(Path file) throws IOException {
         try {
             Map<String, String> key = CredentialsFile.read(file);
             return StaticCredentialsProvider.create(AwsBasicCredentials
@@ -48,23 +43,6 @@ final class TrainingClient {
             }
         } catch (SdkException e) {
             throw new IOException("S3 answered: " + e.getMessage(), e);
-        }
-    }
-
-    /** Logs in to the dashboard. More pages would exceed the method types that a cache can hold. */
-    static void visitDashboard(URI login, String bucket) throws IOException {
-        try (HttpClient browser = HttpClient.newBuilder().cookieHandler(new CookieManager())
-                .followRedirects(HttpClient.Redirect.NORMAL).build()) {
-            for (String page : List.of(login.toString(), "/objects/" + bucket)) {
-                int status = browser
-                        .send(HttpRequest.newBuilder(login.resolve(page)).build(), BodyHandlers.discarding())
-                        .statusCode();
-                if (status != 200) {
-                    throw new IOException("the page " + page + " was answered with " + status);
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 

@@ -57,8 +57,17 @@ final class TrainingCommands {
                 List.of("backup", "create", "--to", "cold"), List.of("job", "list"))) {
             run(command, command.contains("version") ? List.of() : List.of("--data", arguments[1]));
         }
+        run(List.of("target", "add", "far", "--data", arguments[1]),
+                s3Target(arguments[1], arguments[2], arguments[3]));
+        run(List.of("backup", "create", "--to", "far"), List.of("--data", arguments[1]));
         run(List.of("policy", "survey", share), List.of());
         run(List.of("policy", "survey", share), List.of("--policy", policy, "--json"));
+    }
+
+    /** Returns the options of a target in one of the appliance's own buckets. */
+    static List<Object> s3Target(String data, String bucket, String endpoint) {
+        return List.of("--type", "s3", "--bucket", bucket, "--prefix", "far/", "--endpoint", endpoint, "--credentials",
+                Path.of(data, "credentials"));
     }
 
     static void run(List<Object> command, List<Object> options) throws IOException {
