@@ -130,11 +130,9 @@ final class AccessFactory {
             // Only an operator removes the file. A restored node lacks it too, and may have an outdated environment.
             keys.allowReturn(root);
         }
-        // A generated key ends no other, so clients keep their key after a restore. Nor does a node that joins.
+        // A generated key ends no other, so clients keep their key after a restore.
         directory.awaitCurrent();
-        List<String> remembered = access.key().fromEnvironment() && !access.joins()
-                ? keys.listRememberedIds()
-                : List.of();
+        List<String> remembered = access.key().fromEnvironment() ? keys.listRememberedIds() : List.of();
         List<String> formerIds = Stream.concat(formerId.stream(), remembered.stream()).distinct().toList();
         Replacement result = keys.replace(formerIds, root);
         if (result != Replacement.REFUSED && formerId.isPresent()) {

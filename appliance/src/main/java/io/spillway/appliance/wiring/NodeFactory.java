@@ -41,7 +41,7 @@ final class NodeFactory {
     }
 
     /** The root key of S3 and the token of the admin API. */
-    record RootAccess(RootCredentials.RootKey key, Secret adminToken, boolean firstStart, boolean joins) {}
+    record RootAccess(RootCredentials.RootKey key, Secret adminToken, boolean firstStart) {}
 
     @Singleton
     Bootstrap bootstrap(Launch launch) throws StartException, DataDirectoryException {
@@ -82,11 +82,11 @@ final class NodeFactory {
     }
 
     @Singleton
-    RootAccess rootAccess(DataDirectory directory, Launch launch, AccessKeyGenerator generator, Bootstrap bootstrap)
+    RootAccess rootAccess(DataDirectory directory, Launch launch, AccessKeyGenerator generator)
             throws CredentialsException, IOException {
         boolean firstStart = !AdminToken.exists(directory.path());
         return new RootAccess(RootCredentials.loadOrCreate(directory.path(), launch.environment(),
                 () -> generator.next(AccountName.DEFAULT)), AdminToken.readOrCreate(directory.path(), random),
-                firstStart, firstStart && bootstrap.invitation().isPresent());
+                firstStart);
     }
 }
