@@ -20,10 +20,10 @@ final class FreshCopies {
     /** Tags can be added at the source without a new version, so an older answer is asked for again. */
     private static final Duration MAX_AGE = Duration.ofSeconds(30);
     /** With more exceptions than this, which take about 10 MB, every copy gets its second request. */
-    private static final int MAX_DOUBTED = 100_000;
+    private static final int MAX_RECHECKS = 100_000;
 
     private final InstantSource clock;
-    private final Set<ObjectKey> doubted = ConcurrentHashMap.newKeySet();
+    private final Set<ObjectKey> rechecks = ConcurrentHashMap.newKeySet();
     private volatile Instant since = Instant.MAX;
     private volatile boolean expectsEncryption;
 
@@ -37,22 +37,22 @@ final class FreshCopies {
     }
 
     /** Makes the comparison ask the source about all versions of a key. */
-    void doubt(ObjectKey key) {
-        if (doubted.size() < MAX_DOUBTED) {
-            doubted.add(key);
+    void recheck(ObjectKey key) {
+        if (rechecks.size() < MAX_RECHECKS) {
+            rechecks.add(key);
         } else {
             since = Instant.MAX;
         }
     }
 
     /** Makes the comparison ask the source about the copies that are not encrypted. */
-    void doubtUnencrypted() {
+    void recheckUnencrypted() {
         expectsEncryption = true;
     }
 
     boolean contains(ObjectStat copy) {
         Instant written = copy.version().writtenAt();
         return written.isAfter(since) && written.plus(MAX_AGE).isAfter(clock.instant()) && copy.tags().equals(Tags.NONE)
-                && (!expectsEncryption || Envelope.isIn(copy.attributes())) && !doubted.contains(copy.ref().key());
+                && (!expectsEncryption || Envelope.isIn(copy.attributes())) && !rechecks.contains(copy.ref().key());
     }
 }

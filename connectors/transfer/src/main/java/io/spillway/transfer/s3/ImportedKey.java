@@ -54,6 +54,7 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.ListedKey listed, Tran
         return versions().size();
     }
 
+    /** A key with several versions claims to be too large for a batch. */
     @Override
     public long bytes() {
         return versions().size() == 1 ? versions().getFirst().size() : ItemBatch.MAX_BYTES + 1L;
@@ -362,7 +363,7 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.ListedKey listed, Tran
             ObjectStat stat = found.get();
             if (fresh.contains(stat)) {
                 // Another node wrote it, by a clock that is ahead.
-                fresh.doubt(key);
+                fresh.recheck(key);
             }
             // The findings of a copy that this job made after its last checkpoint are lost.
             if (changed && !SourceBody.wasSurelyVerified(version, source.head(version), stat, request.options())) {

@@ -41,10 +41,10 @@ record VersionCopy(ImportedKey key, SourceVersion version) {
                         key.forecast().locks().of(headers.lock(), version.modified()));
                 if (headers.encryption().isPresent()) {
                     write.encrypt();
-                    key.fresh().doubtUnencrypted();
+                    key.fresh().recheckUnencrypted();
                 }
                 if (!tags.equals(Tags.NONE) || source.refusesTags() || !headers.isPlain()) {
-                    key.fresh().doubt(key.key());
+                    key.fresh().recheck(key.key());
                 }
                 store.write(write, put, history.withLastRead(ImportedKey.lastRead(version, headers)), body);
                 if (!body.isVerified()) {
