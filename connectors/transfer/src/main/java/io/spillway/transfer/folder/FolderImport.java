@@ -237,10 +237,8 @@ public final class FolderImport implements Transfer {
         return after.isEmpty() && kept.isUsable();
     }
 
-    /** A job whose copy has outlasted its walk walks again, and so also finds the files that have changed meanwhile. */
     public boolean mayReplayForComparison(String after, Tally copy) {
-        return mayReplayWalk(after)
-                && (copy.get(Tally.Count.UNCHANGED).equals(copy.get(Tally.Count.TOTAL)) || kept.isRecent());
+        return after.isEmpty() && kept.isUsableAfter(copy);
     }
 
     /** @param listed gets the name and the status of each file that is examined again */

@@ -18,6 +18,7 @@ import java.util.function.UnaryOperator;
 
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.transfer.Finding;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.Tally.Amount;
 import io.spillway.transfer.Tally.Count;
@@ -129,9 +130,16 @@ public final class KeptWalk {
         return whole && open.isEmpty() && clock.instant().minus(MAX_AGE).isBefore(ended);
     }
 
-    /** Returns whether a new walk would take longer than this one is old, so that its view would hardly be newer. */
-    synchronized boolean isRecent() {
-        return isUsable() && Duration.between(ended, clock.instant()).compareTo(Duration.between(begun, ended)) <= 0;
+    /**
+     * Returns whether the comparison may use this walk. It needs a new one if the copy has taken longer than the walk, or
+     * has shown that the walk is outdated: a vanished file may have a new name, and a damaged pack holds other files too.
+     */
+    synchronized boolean isUsableAfter(Tally copy) {
+        if (!isUsable() || copy.found().containsKey(Finding.Kind.VANISHED) || copy.get(Count.DAMAGED).objects() > 0) {
+            return false;
+        }
+        return copy.get(Count.UNCHANGED).equals(copy.get(Count.TOTAL))
+                || Duration.between(ended, clock.instant()).compareTo(Duration.between(begun, ended)) <= 0;
     }
 
     private static void append(List<Step> steps, Step step) {
