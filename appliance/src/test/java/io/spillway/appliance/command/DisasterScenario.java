@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -76,8 +77,13 @@ abstract class DisasterScenario {
     }
 
     void addTarget(TierOnDisk node, String name, String option, String value) throws Exception {
-        var added = node.routes().targets().add(new TargetRequest(name, "directory",
-                Map.of("path", folder.resolve(name).toString(), option, value), Map.of()));
+        addTarget(node, name, Map.of(option, value));
+    }
+
+    void addTarget(TierOnDisk node, String name, Map<String, String> options) throws Exception {
+        Map<String, String> settings = new HashMap<>(options);
+        settings.put("path", folder.resolve(name).toString());
+        var added = node.routes().targets().add(new TargetRequest(name, "directory", settings, Map.of()));
         if (added.recoveryKey().isPresent()) {
             keep(node, added.recoveryKey().get());
         }

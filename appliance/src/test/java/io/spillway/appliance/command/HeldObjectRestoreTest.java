@@ -10,7 +10,6 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 import io.spillway.appliance.wiring.TierOnDisk;
-import io.spillway.tiering.targets.TargetRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,11 +26,13 @@ class HeldObjectRestoreTest extends DisasterScenario {
 
     private void start() throws Exception {
         node = start("old");
-        // The tests count downloads by their bytes, so all backups must have one size.
-        var _ = node.routes().targets().add(new TargetRequest("cold", "directory",
-                Map.of("path", folder.resolve("cold").toString(), "encryption", "off", "compression", "off"),
-                Map.of()));
+        addUncompressedTarget("cold", "off");
         node.createBucket("docs");
+    }
+
+    /** The tests count downloads by their bytes, so all backups must have one size. */
+    private void addUncompressedTarget(String name, String encryption) throws Exception {
+        addTarget(node, name, Map.of("encryption", encryption, "compression", "off"));
     }
 
     private void put(String key) throws Exception {
@@ -97,7 +98,7 @@ class HeldObjectRestoreTest extends DisasterScenario {
     @Test
     void plainBackupsBesideAnEncryptedTargetAreNotSearched() throws Exception {
         start();
-        addTarget(node, "safe", "encryption", "on");
+        addUncompressedTarget("safe", "on");
         put("index");
         backUp(node, "safe");
         backUpForDays(4);
