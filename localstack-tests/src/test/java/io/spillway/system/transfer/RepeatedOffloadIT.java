@@ -317,8 +317,8 @@ class RepeatedOffloadIT {
         Poll.awaitThat("a copy that outlasts the walk", Operator.SOON, () -> Instant.now().isAfter(changed.plus(plan)));
         operator.ask("job", "limit", Operator.id(started), "1GB");
 
-        assertThat(operator.findings(operator.exits(4, "job", "wait", Operator.id(started))))
-                .containsExactly("different " + names.get(1));
+        operator.exits(4, "job", "wait", Operator.id(started));
+        assertThat(operator.findings(started)).containsExactly("different " + names.get(1));
     }
 
     @Test
