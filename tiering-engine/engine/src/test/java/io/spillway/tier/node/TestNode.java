@@ -287,7 +287,7 @@ public final class TestNode implements AutoCloseable {
         TargetOwnership deepOwnership = TargetOwnership.of(deep);
         Owner deepOwner = deepOwnership.claim(CLUSTER.value());
         var other = new Target("deep", "DEEP", deepFaults.apply(deep), () -> deepOwnership.confirm(deepOwner),
-                setup.keys(), Compression.off());
+                setup.keys(), setup.target().deepCompression());
         TargetOwnership farOwnership = TargetOwnership.of(far);
         Owner farOwner = farOwnership.claim(CLUSTER.value());
         var third = new Target("far", "FAR", farFaults.apply(far), () -> farOwnership.confirm(farOwner), setup.keys(),

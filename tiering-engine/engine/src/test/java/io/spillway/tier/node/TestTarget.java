@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 import io.spillway.cloud.api.CloudStore;
+import io.spillway.tier.targets.Compression;
 import io.spillway.tier.targets.Target;
 
 /**
@@ -17,6 +18,10 @@ public interface TestTarget {
     /** Opens the second target. */
     default CloudStore openDeep(Path folder) throws IOException {
         return new FolderTarget().open(folder);
+    }
+
+    default Compression deepCompression() {
+        return Compression.off();
     }
 
     default Target.Layout layout() {

@@ -57,6 +57,7 @@ import io.spillway.tier.node.TestKeys;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.node.TestTarget;
 import io.spillway.tier.run.RunRequest;
+import io.spillway.tier.targets.Compression;
 import org.assertj.core.api.SoftAssertions;
 import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.AfterEach;
@@ -176,6 +177,12 @@ class PlanBillAndRunTest {
             @Override
             public CloudStore openDeep(Path unused) {
                 return targets.getLast().store();
+            }
+
+            /** The estimate assumes the default of a real target, which compresses backups. */
+            @Override
+            public Compression deepCompression() {
+                return Compression.on();
             }
         }, clock, Failpoints.NONE, UnaryOperator.identity())
                 .withPacks(new PackLimits(RandomEstate.PACK, 100, TestNode.DEAD))
