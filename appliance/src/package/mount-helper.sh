@@ -9,7 +9,7 @@ if (($# < 2)); then
     echo "usage: mount -t spillway -o endpoint=URL,credentials=FILE BUCKET[/PREFIX] DIR" >&2
     exit 1
 fi
-command=("$(dirname "$(readlink -f "$0")")/spillway" mount "$1" "$(realpath -ms "$2")")
+command=("$(dirname "$(readlink -f "$0")")/spillway" bucket mount "$1" "$(realpath -ms "$2")")
 shift 2
 options=()
 while getopts sfnvo:t: flag; do

@@ -44,7 +44,7 @@ tar -C "$work" --owner=0 --group=0 --numeric-owner -czf "$target/spillway-$versi
 # The files that the .deb, the .rpm and the image have in common.
 root=$work/root
 mkdir -p "$root"/{etc/spillway,usr/bin,usr/sbin,usr/lib/systemd/system,usr/share/doc}
-format=$("$tree/spillway" version | sed -n 's/^data format //p')
+format=$("$tree/spillway" node version | sed -n 's/^data format //p')
 sed "s/@FORMAT@/$format/" "$sources/check-format.sh" >"$work/check-format.sh"
 mv "$tree/doc" "$root/usr/share/doc/spillway"
 mv "$root/usr/share/doc/spillway/LICENSE" "$root/usr/share/doc/spillway/copyright"

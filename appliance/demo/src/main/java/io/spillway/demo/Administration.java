@@ -23,6 +23,7 @@ import io.spillway.admin.RunAnswer;
 import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.SiteAnswer.ProofAnswer;
 import io.spillway.admin.TargetAnswer;
+import io.spillway.admin.TransferAnswer;
 import io.spillway.admin.WorkState;
 import io.spillway.admin.call.AccessCalls;
 import io.spillway.admin.call.ClusterCalls;
@@ -61,6 +62,10 @@ final class Administration implements AutoCloseable {
     void addTarget(String name, DemoCloud cloud) throws UnreachableException, RefusedException {
         TargetAnswer added = client.call(TargetCalls.add(cloud.toTargetRequest(name)));
         client.execute(AccessCalls.checkWholeRecoveryKey(String.valueOf(added.recoveryKey())));
+    }
+
+    TransferAnswer newestTransfer() throws UnreachableException, RefusedException {
+        return client.call(TransferCalls.list())[0];
     }
 
     ProtectionAnswer protection(String bucket) throws UnreachableException, RefusedException {

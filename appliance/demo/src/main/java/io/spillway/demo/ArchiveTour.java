@@ -6,9 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-import io.spillway.admin.AdminClient;
 import io.spillway.admin.BillAnswer;
-import io.spillway.admin.TransferAnswer;
 import io.spillway.admin.TransferAnswer.Volume;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
@@ -56,8 +54,9 @@ record ArchiveTour(Terminal terminal, SingleNode node, SourceTree source, DemoPo
             words.addAll(List.of("--exclude", "/" + source.root().relativize(own)));
         }
         terminal.printAndRun(words.toArray());
-        return AdminClient.read(terminal.run("transfers", "list", "--json"), TransferAnswer[].class)[0].progress()
-                .copied().objects();
+        try (Administration administration = Administration.of(terminal.data())) {
+            return administration.newestTransfer().progress().copied().objects();
+        }
     }
 
     /** Returns what is due now. The target does not exist yet, so it is priced as a real service. */

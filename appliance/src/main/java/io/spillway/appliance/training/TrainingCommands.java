@@ -34,7 +34,7 @@ final class TrainingCommands {
         Path share = TrainingShare.create(work.resolve("share"));
         String object = arguments[2] + "/0.bin";
         for (List<Object> command : List.<List<Object>>of(
-                List.of("version"), List.of("status"), List.of("status", "--json"),
+                List.of("node", "version"), List.of("status"), List.of("status", "--json"),
                 List.of("key", "create", "--account", "default"),
                 List.of("target", "add", "cold", "--type", "directory", "--path", work.resolve("cold"),
                         "--save-key", work.resolve("recovery-key")),
@@ -42,17 +42,17 @@ final class TrainingCommands {
                 List.of("target", "list"), List.of("target", "probe", "cold"), List.of("policy", "check", policy),
                 List.of("policy", "plan", policy),
                 // Without a policy the files are stored locally, and with one they go straight into packs.
-                List.of("import", share, "share/local", "--wait", "--yes"), List.of("policy", "apply", policy, "--yes"),
-                List.of("import", share, "share", "--wait", "--yes"),
+                List.of("bucket", "import", share, "share/local", "--wait", "--yes"), List.of("policy", "apply", policy, "--yes"),
+                List.of("bucket", "import", share, "share", "--wait", "--yes"),
                 List.of("bucket", "offload", share, "share/offloaded", "--wait", "--yes"),
                 List.of("bucket", "offload", share, "share/offloaded", "--wait", "--yes"),
                 List.of("policy", "list"), List.of("policy", "run", "training", "--at", later, "--wait"),
-                List.of("explain", object), List.of("recall", object, "--wait"),
-                List.of("import", share, "share", "--wait", "--yes"),
-                List.of("export", "share", work.resolve("files"), "--wait", "--yes"),
-                List.of("recall", "share", "--prefix=", "--wait", "--yes"),
-                List.of("recall", arguments[2], "--prefix=", "--wait", "--yes"),
-                List.of("import", "s3://share/local", "copy", "--endpoint", arguments[3], "--credentials",
+                List.of("object", "explain", object), List.of("object", "recall", object, "--wait"),
+                List.of("bucket", "import", share, "share", "--wait", "--yes"),
+                List.of("bucket", "export", "share", work.resolve("files"), "--wait", "--yes"),
+                List.of("object", "recall", "share", "--prefix=", "--wait", "--yes"),
+                List.of("object", "recall", arguments[2], "--prefix=", "--wait", "--yes"),
+                List.of("bucket", "import", "s3://share/local", "copy", "--endpoint", arguments[3], "--credentials",
                         Path.of(arguments[1], "credentials"), "--wait", "--yes"),
                 List.of("backup", "create", "--to", "cold"), List.of("job", "list"))) {
             run(command, command.contains("version") ? List.of() : List.of("--data", arguments[1]));

@@ -262,7 +262,7 @@ class EvacuationRoutesTest {
         encrypt("cold");
         Path key = Files.writeString(folder.resolve("key"),
                 tier.routes().encryption().rotateRecoveryKey().result().text());
-        List<String> words = new ArrayList<>(List.of("restore", "--rehearse", "--from", "cold", "--type", "directory",
+        List<String> words = new ArrayList<>(List.of("backup", "restore", "--rehearse", "--from", "cold", "--type", "directory",
                 "--path", folder.resolve("cold").toString(), "--recovery-key", key.toString(), "--data",
                 folder.resolve("again").toString()));
         StringWriter said = new StringWriter();

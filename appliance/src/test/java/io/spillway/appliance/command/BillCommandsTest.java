@@ -183,15 +183,15 @@ class BillCommandsTest {
                       STANDARD_IA: { storage: 0.001, put: 0 }
                 """);
 
-        assertThat(CommandRun.of("prices", "list").out()).contains("aws:eu-west-3:DEEP_ARCHIVE", "b2:us-west:standard");
-        assertThat(CommandRun.of("prices", "show", "aws:us-east-1:GLACIER").out()).contains("restore, bulk, up to 12 h",
+        assertThat(CommandRun.of("target", "prices", "list").out()).contains("aws:eu-west-3:DEEP_ARCHIVE", "b2:us-west:standard");
+        assertThat(CommandRun.of("target", "prices", "show", "aws:us-east-1:GLACIER").out()).contains("restore, bulk, up to 12 h",
                 "billed for 90 days at least", "billed with 40 KiB more");
-        assertThat(CommandRun.of("prices", "check", contract).out())
+        assertThat(CommandRun.of("target", "prices", "check", contract).out())
                 .contains("is valid; it has prices for 1 storage class");
         assertThat(AdminClient.read(simulate("--json", "--prices", contract.toString()).out(), BillAnswer.class).total()
                 .oneOff()).isZero();
         Files.writeString(contract, Files.readString(contract).replace("0.001", "cheap"));
-        CommandRun wrong = CommandRun.of("prices", "check", contract);
+        CommandRun wrong = CommandRun.of("target", "prices", "check", contract);
         assertThat(wrong.code()).isEqualTo(1);
         assertThat(wrong.out()).contains(":9:", "\"cheap\" is not a price", "remedy: ");
     }
@@ -362,7 +362,7 @@ class BillCommandsTest {
             throws Exception {
         String book = book("USD", provider, region, storageClass);
 
-        CommandRun check = CommandRun.of("prices", "check", book);
+        CommandRun check = CommandRun.of("target", "prices", "check", book);
 
         assertThat(check.code()).isOne();
         assertThat(check.out()).contains("did you mean aws:us-east-1:STANDARD_IA?");
@@ -372,7 +372,7 @@ class BillCommandsTest {
 
     @Test
     void aRegionWithoutKnownPricesPassesTheCheck() throws Exception {
-        assertThat(CommandRun.of("prices", "check", book("USD", "aws", "ap-southeast-7", "STANDARD_IA")).code())
+        assertThat(CommandRun.of("target", "prices", "check", book("USD", "aws", "ap-southeast-7", "STANDARD_IA")).code())
                 .isZero();
     }
 
@@ -399,13 +399,13 @@ class BillCommandsTest {
 
     @Test
     void theCheckPointsAtTheMistake() throws Exception {
-        assertThat(CommandRun.of("prices", "check", book("USD", "amazon", "us-east-1", "STANDARD")).out())
+        assertThat(CommandRun.of("target", "prices", "check", book("USD", "amazon", "us-east-1", "STANDARD")).out())
                 .contains("prices: amazon");
-        assertThat(CommandRun.of("prices", "check", book("USD", "aws", "us-east1", "STANDARD")).out())
+        assertThat(CommandRun.of("target", "prices", "check", book("USD", "aws", "us-east1", "STANDARD")).out())
                 .contains("  us-east1:");
         Path book = Path.of(book("USD", "aws", "us-east-1", "STANDARD"));
         Files.writeString(book, Files.readString(book).replace("0.001", "23"));
-        assertThat(CommandRun.of("prices", "check", book).out()).contains("warning: ", "not that of a TB");
+        assertThat(CommandRun.of("target", "prices", "check", book).out()).contains("warning: ", "not that of a TB");
     }
 
     private List<String> warnings(String... more) throws Exception {

@@ -121,7 +121,7 @@ class ClientCommandTest {
 
     @Test
     void explainShowsEverySlice() {
-        CommandRun run = CommandRun.of("explain", "photos/" + OneObjectView.KEY, "--data", data);
+        CommandRun run = CommandRun.of("object", "explain", "photos/" + OneObjectView.KEY, "--data", data);
 
         assertThat(run.err()).isEmpty();
         assertThat(run.code()).isZero();
@@ -134,11 +134,11 @@ class ClientCommandTest {
 
     @Test
     void explainSaysWhyAndWhatNext() {
-        CommandRun run = CommandRun.of("explain", "photos/" + OneObjectView.KEY, "--data", data);
+        CommandRun run = CommandRun.of("object", "explain", "photos/" + OneObjectView.KEY, "--data", data);
 
         assertThat(run.out()).contains("why here        it has never been moved",
                 "what next       nothing: no policy governs its bucket");
-        assertThat(CommandRun.of("explain", "photos/" + OneObjectView.KEY, "--data", data, "--json").out())
+        assertThat(CommandRun.of("object", "explain", "photos/" + OneObjectView.KEY, "--data", data, "--json").out())
                 .startsWith("{\"placement\":{\"bucket\":\"photos\"")
                 .contains(
                         "\"history\":{\"last\":null,\"proof\":null,\"stays\":null,\"outlook\":null,\"lifecycle\":null,\"reading\":null,"
@@ -157,7 +157,7 @@ class ClientCommandTest {
                         new ObjectKey("it's gone.jpg"), Optional.empty())
                 .orElseThrow().id().value();
 
-        CommandRun run = CommandRun.of("explain", "kept/it's gone.jpg", "--data", data);
+        CommandRun run = CommandRun.of("object", "explain", "kept/it's gone.jpg", "--data", data);
 
         assertThat(run.err()).isEmpty();
         assertThat(run.code()).isZero();
@@ -166,7 +166,7 @@ class ClientCommandTest {
                 " s3api delete-object \\\n    --bucket kept --key 'it'\\''s gone.jpg' \\\n    --version-id " + marker
                         + "\n");
         assertThat(run.out()).containsPattern("  aws --endpoint-url http://[^ ]+ s3api");
-        assertThat(CommandRun.of("explain", "kept/it's gone.jpg", "--data", data, "--json").out())
+        assertThat(CommandRun.of("object", "explain", "kept/it's gone.jpg", "--data", data, "--json").out())
                 .startsWith("{\"placement\":null,\"history\":{").contains("\"by\":\"test\"");
     }
 
@@ -199,7 +199,7 @@ class ClientCommandTest {
         Path file = folder.resolve("data/master.key");
         byte[] former = Files.readAllBytes(file);
 
-        CommandRun run = CommandRun.of("master-key", "renew", "--data", data);
+        CommandRun run = CommandRun.of("key", "master", "rotate", "--data", data);
 
         assertThat(run.err()).isEmpty();
         assertThat(run.out()).startsWith("the master key is rotated\n");
@@ -216,18 +216,18 @@ class ClientCommandTest {
                 .replaceFirst(right -> right.group().equals("-2") ? "-3" : "-2");
         Path wrong = Files.writeString(folder.resolve("wrong-key"), mistyped);
 
-        assertThat(CommandRun.of("recovery", "check", "--recovery-key", wrong, "--data", data).code()).isEqualTo(1);
+        assertThat(CommandRun.of("key", "recovery", "check", "--recovery-key", wrong, "--data", data).code()).isEqualTo(1);
         assertThat(CommandRun.of("status", "--data", data).out()).contains("ALARM  recovery key");
-        CommandRun checked = CommandRun.of("recovery", "check", "--recovery-key", first, "--data", data);
+        CommandRun checked = CommandRun.of("key", "recovery", "check", "--recovery-key", first, "--data", data);
 
         assertThat(checked.out()).as(checked.err())
                 .isEqualTo("this is the recovery key of this node\nverdict: the recovery key is confirmed\n");
         assertThat(CommandRun.of("status", "--data", data).out()).doesNotContain("recovery key");
-        assertThat(CommandRun.of("recovery", "renew", "--data", data).err()).contains("Nothing was done");
-        Path second = keyOf(CommandRun.of("recovery", "renew", "--yes", "--json", "--data", data));
+        assertThat(CommandRun.of("key", "recovery", "rotate", "--data", data).err()).contains("Nothing was done");
+        Path second = keyOf(CommandRun.of("key", "recovery", "rotate", "--yes", "--json", "--data", data));
         assertThat(CommandRun.of("status", "--data", data).out()).contains("ALARM  recovery key");
-        assertThat(CommandRun.of("recovery", "check", "--recovery-key", first, "--data", data).code()).isEqualTo(1);
-        assertThat(CommandRun.of("recovery", "check", "--recovery-key", second, "--data", data).code()).isZero();
+        assertThat(CommandRun.of("key", "recovery", "check", "--recovery-key", first, "--data", data).code()).isEqualTo(1);
+        assertThat(CommandRun.of("key", "recovery", "check", "--recovery-key", second, "--data", data).code()).isZero();
         assertThat(CommandRun.of("status", "--data", data).out()).doesNotContain("recovery key");
     }
 
@@ -313,9 +313,9 @@ class ClientCommandTest {
                 .isEqualTo("no S3 lifecycle is paused\n");
         assertThat(CommandRun.of("policy", "pause", "films", "--account", "default", "--data", data).err())
                 .contains("--account goes with the name s3-lifecycle only");
-        assertThat(CommandRun.of("policy", "remove", "films", "--yes", "--data", data).out())
+        assertThat(CommandRun.of("policy", "delete", "films", "--yes", "--data", data).out())
                 .contains("it LOSES 1 bucket: films", "policy films is deleted");
-        assertThat(CommandRun.of("recall", "films", "--prefix", "", "--wait", "--data", data).out())
+        assertThat(CommandRun.of("object", "recall", "films", "--prefix", "", "--wait", "--data", data).out())
                 .contains("1 object, ", "comes from target films-cold", "done");
     }
 
@@ -378,7 +378,7 @@ class ClientCommandTest {
 
     @Test
     void anObjectThatIsNotThereFailsWithItsName() {
-        CommandRun run = CommandRun.of("explain", "photos/lost.jpg", "--data", data);
+        CommandRun run = CommandRun.of("object", "explain", "photos/lost.jpg", "--data", data);
 
         assertThat(run.code()).isEqualTo(1);
         assertThat(run.err()).isEqualTo("spillway: bucket photos has no object \"lost.jpg\"\n");
@@ -387,11 +387,11 @@ class ClientCommandTest {
 
     @Test
     void anObjectMayBeNamedAsClientsOfS3NameIt() {
-        assertThat(CommandRun.of("explain", "s3://photos/" + OneObjectView.KEY, "--data", data).out())
+        assertThat(CommandRun.of("object", "explain", "s3://photos/" + OneObjectView.KEY, "--data", data).out())
                 .startsWith("photos/" + OneObjectView.KEY);
-        assertThat(CommandRun.of("explain", "p:/lost.jpg", "--data", data).err())
+        assertThat(CommandRun.of("object", "explain", "p:/lost.jpg", "--data", data).err())
                 .startsWith("spillway: bucket name \"p:\" is not legal");
-        assertThat(CommandRun.of("recall", "s3://photos/2026/", "--data", data).err().replaceAll("\\s+", " "))
+        assertThat(CommandRun.of("object", "recall", "s3://photos/2026/", "--data", data).err().replaceAll("\\s+", " "))
                 .contains("has no object \"2026/\"", "spillway object recall photos --prefix 2026/");
     }
 
@@ -451,11 +451,11 @@ class ClientCommandTest {
     @Test
     void anAccountIsRemovedAfterAQuestion() {
         assertThat(CommandRun.of("key", "create", "--account", "passing", "--data", data).code()).isZero();
-        assertThat(CommandRun.of("account", "remove", "passing", "--data", data).err())
+        assertThat(CommandRun.of("account", "delete", "passing", "--data", data).err())
                 .contains("its access keys stop working", "Add --yes");
-        assertThat(CommandRun.of("account", "remove", "passing", "--yes", "--data", data).out())
+        assertThat(CommandRun.of("account", "delete", "passing", "--yes", "--data", data).out())
                 .isEqualTo("removed account passing; access keys deleted: 1\n");
-        assertThat(CommandRun.of("account", "remove", "passing", "--yes", "--data", data).err())
+        assertThat(CommandRun.of("account", "delete", "passing", "--yes", "--data", data).err())
                 .contains("account passing was not removed: there is no account of this name");
     }
 
@@ -469,19 +469,19 @@ class ClientCommandTest {
 
     @Test
     void anAdministrationKeyIsMadeUsedAndDeleted() {
-        CommandRun made = CommandRun.of("admin-key", "create", "bob", "--role", "viewer", "--data", data);
+        CommandRun made = CommandRun.of("key", "admin", "create", "bob", "--role", "viewer", "--data", data);
         assertThat(made.err()).isEmpty();
         String bob = made.out().strip();
 
-        assertThat(CommandRun.of("admin-key", "list", "--data", data).out()).containsPattern("bob +viewer");
+        assertThat(CommandRun.of("key", "admin", "list", "--data", data).out()).containsPattern("bob +viewer");
         assertThat(CommandRun.of("status", "--admin", server.address(), "--token", bob).code()).isZero();
         CommandRun refused = CommandRun.of("key", "create", "--account", "x", "--admin", server.address(), "--token",
                 bob);
         assertThat(refused.code()).isEqualTo(1);
         assertThat(refused.err()).contains("the key bob has the role viewer, and this needs operator");
-        assertThat(CommandRun.of("admin-key", "delete", "bob", "--data", data).out()).isEqualTo("deleted bob\n");
+        assertThat(CommandRun.of("key", "admin", "delete", "bob", "--data", data).out()).isEqualTo("deleted bob\n");
         assertThat(CommandRun.of("status", "--admin", server.address(), "--token", bob).code()).isEqualTo(1);
-        assertThat(CommandRun.of("admin-key", "create", "bob", "--role", "boss", "--data", data).err())
+        assertThat(CommandRun.of("key", "admin", "create", "bob", "--role", "boss", "--data", data).err())
                 .contains("there is no role \"boss\"; write viewer, author or operator");
     }
 

@@ -282,7 +282,7 @@ class DashboardFiguresTest {
 
     /** Objects that were neither tiered nor small enough for the backup are listed, but are on no disk. */
     private void restoreWithoutTheDisks() throws Exception {
-        site.succeed("backup", "--to", "cold");
+        site.succeed("backup", "create", "--to", "cold");
         long lost = DisasterScenario.answer(CommandRun.of("backup", "restore", "--read-only", "--from", "cold",
                 "--type", "directory", "--path", folder.resolve("cold"), "--recovery-key", folder.resolve("recovery"),
                 "--data", folder.resolve("restored"), "--yes", "--json")).lostBytes();

@@ -30,7 +30,7 @@ class DashboardWithoutQuorumTest {
         InstantSource time = () -> Instant.now().plus(ahead);
         try (var site = new DashboardSite(folder.resolve("first"), time.withZone(ZoneOffset.UTC),
                 "cluster.address=127.0.0.1:" + FreePorts.reserve())) {
-            new Scene(folder.resolve("second"), Optional.of(find(site.succeed("cluster", "invite"), "--join (\\S+)")),
+            new Scene(folder.resolve("second"), Optional.of(find(site.succeed("node", "invite"), "--join (\\S+)")),
                     "cluster.address=127.0.0.1:" + FreePorts.reserve()).close();
 
             await(() -> site.text("/").contains("is down"));

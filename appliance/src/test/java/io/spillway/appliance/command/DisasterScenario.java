@@ -167,7 +167,7 @@ abstract class DisasterScenario {
     /** With the current recovery key, if there is one. */
     CommandRun restore(String target, Object... more) {
         List<Object> words = new ArrayList<>(
-                List.of("restore", "--from", target, "--type", "directory", "--path", folder.resolve(target),
+                List.of("backup", "restore", "--from", target, "--type", "directory", "--path", folder.resolve(target),
                         "--data", folder.resolve("restored-" + ++restores + "/data"), "--yes", "--json"));
         if (Files.exists(folder.resolve("recovery"))) {
             words.addAll(List.of("--recovery-key", folder.resolve("recovery")));

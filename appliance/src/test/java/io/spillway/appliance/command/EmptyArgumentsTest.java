@@ -23,8 +23,8 @@ class EmptyArgumentsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"key create --account a --bucket", "key create --account a --bucket films --prefix",
-            "key create --account a --expires", "expired drop films --yes --prefix", "expired drop films --yes",
-            "site left-behind drop films --yes --prefix", "policy resume s3-lifecycle --account"})
+            "key create --account a --expires", "object expired drop films --yes --prefix", "object expired drop films --yes",
+            "site divergent drop films --yes --prefix", "policy resume s3-lifecycle --account"})
     void aCommandThatDeletesOrGrantsRefusesIt(String words) {
         CommandRun run = run(words);
 
@@ -36,12 +36,12 @@ class EmptyArgumentsTest {
     void aFileOfArgumentsIsReadUnlessTheOptionsAreEnded() throws Exception {
         String file = "@" + Files.writeString(data.resolve("arguments"), "--help");
 
-        assertThat(CommandRun.of("version", "@" + Files.writeString(data.resolve("none"), "")).code()).isZero();
-        assertThat(CommandRun.of("version", "--", file).err()).contains(file);
+        assertThat(CommandRun.of("node", "version", "@" + Files.writeString(data.resolve("none"), "")).code()).isZero();
+        assertThat(CommandRun.of("node", "version", "--", file).err()).contains(file);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"expired list films --prefix", "recall films --prefix", "namespace create lab --domain"})
+    @ValueSource(strings = {"object expired list films --prefix", "object recall films --prefix", "namespace create lab --domain"})
     void otherCommandsAcceptIt(String words) {
         assertThat(run(words).code()).isEqualTo(ExitCode.UNREACHABLE);
     }

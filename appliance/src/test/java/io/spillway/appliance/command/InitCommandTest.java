@@ -19,7 +19,7 @@ class InitCommandTest {
     void theDataDirectoryIsMadeWithAVolumeInside() {
         Path data = folder.resolve("data");
 
-        CommandRun run = CommandRun.of("init", "--data", data);
+        CommandRun run = CommandRun.of("node", "init", "--data", data);
 
         assertThat(run.err()).isEmpty();
         assertThat(run.code()).isZero();
@@ -33,7 +33,7 @@ class InitCommandTest {
         Path first = folder.resolve("disk-1/spillway");
         Path second = folder.resolve("disk-2/spillway");
 
-        CommandRun run = CommandRun.of("init", "--data", folder.resolve("data"), "--set",
+        CommandRun run = CommandRun.of("node", "init", "--data", folder.resolve("data"), "--set",
                 "volumes=" + first + "," + second);
 
         assertThat(run.code()).isZero();
@@ -46,10 +46,10 @@ class InitCommandTest {
     void aSecondTimeAddsAVolumeAndKeepsTheRest() throws IOException {
         Path data = folder.resolve("data");
         Path added = folder.resolve("added");
-        CommandRun.of("init", "--data", data);
+        CommandRun.of("node", "init", "--data", data);
         String identity = Files.readString(data.resolve("identity"));
 
-        CommandRun run = CommandRun.of("init", "--data", data, "--set",
+        CommandRun run = CommandRun.of("node", "init", "--data", data, "--set",
                 "volumes=" + data.resolve("volume") + "," + added);
 
         assertThat(run.out()).contains("kept volume    " + data.resolve("volume"), "made volume    " + added);
@@ -61,17 +61,17 @@ class InitCommandTest {
         Path data = folder.resolve("data");
         Path blocked = Files.writeString(folder.resolve("file"), "").resolve("volume");
 
-        CommandRun refused = CommandRun.of("init", "--data", data, "--set", "volumes=" + blocked);
+        CommandRun refused = CommandRun.of("node", "init", "--data", data, "--set", "volumes=" + blocked);
 
         assertThat(refused.code()).isEqualTo(1);
         assertThat(refused.err()).startsWith("spillway: cannot create a volume at " + blocked).hasLineCount(1);
         assertThat(data.resolve("identity")).doesNotExist();
-        assertThat(CommandRun.of("init", "--data", data).code()).isZero();
+        assertThat(CommandRun.of("node", "init", "--data", data).code()).isZero();
     }
 
     @Test
     void aWrongConfigurationIsUsageAndMakesNothing() throws IOException {
-        CommandRun run = CommandRun.of("init", "--data", folder.resolve("data"), "--set", "volume=/a");
+        CommandRun run = CommandRun.of("node", "init", "--data", folder.resolve("data"), "--set", "volume=/a");
 
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.err()).startsWith("spillway: --set: there is no key volume (did you mean volumes?)");

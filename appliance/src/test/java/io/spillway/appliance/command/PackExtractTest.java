@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class PackExtractTest extends DisasterScenario {
     private CommandRun extract(String target, String into, Object... more) {
-        List<Object> words = new ArrayList<>(List.of("pack", "extract", "--from", target, "--type", "directory",
+        List<Object> words = new ArrayList<>(List.of("target", "extract", "--from", target, "--type", "directory",
                 "--path", folder.resolve(target), "--to", folder.resolve(into)));
         words.addAll(List.of(more));
         return CommandRun.of(words.toArray());

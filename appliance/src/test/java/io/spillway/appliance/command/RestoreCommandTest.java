@@ -98,7 +98,7 @@ class RestoreCommandTest {
 
     @Test
     void theRestoredNodeSaysWhatIsLostUntilItIsPutAgain() throws Exception {
-        CommandRun run = CommandRun.of("restore", "--from", "cold", "--type", "directory", "--path",
+        CommandRun run = CommandRun.of("backup", "restore", "--from", "cold", "--type", "directory", "--path",
                 folder.resolve("target"), "--data", folder.resolve("again/data"), "--yes", "--json");
         var answer = AdminClient.read(run.out(), RestoreCommand.RestoreAnswer.class);
         var identity = new NodeIdentity(NodeIdentity.FORMAT, new ClusterId(UUID.fromString(answer.cluster())),
@@ -127,7 +127,7 @@ class RestoreCommandTest {
 
     private CommandRun restore(String... more) {
         return CommandRun.of(Stream.concat(
-                Stream.of("restore", "--from", "cold", "--type", "directory", "--path", folder.resolve("target"),
+                Stream.of("backup", "restore", "--from", "cold", "--type", "directory", "--path", folder.resolve("target"),
                         "--data", folder.resolve(List.of(more).contains("--yes") ? "restored" : "second")),
                 Stream.of(more)).toArray());
     }

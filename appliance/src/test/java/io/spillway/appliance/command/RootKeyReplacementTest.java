@@ -114,7 +114,7 @@ class RootKeyReplacementTest {
         try (Scene lost = start("lost", LEAKED)) {
             lost.must("target add cold --type directory --encryption off --path @/cold");
             restart(lost, NEW_SECRET);
-            lost.await("backup --to cold");
+            lost.await("backup create --to cold");
         }
         try (Scene restored = restore(LEAKED)) {
             assertThat(LEAKED.worksAt(restored)).isFalse();
@@ -135,7 +135,7 @@ class RootKeyReplacementTest {
         var key = new Key(id, NEW_SECRET.secret);
         try (Scene lost = start("lost", LEAKED)) {
             lost.must("target add cold --type directory --encryption off --path @/cold");
-            lost.await("backup --to cold");
+            lost.await("backup create --to cold");
         }
         restoreFiles();
         if (afterAKilledStart) {
@@ -151,7 +151,7 @@ class RootKeyReplacementTest {
     void aKeyFromTheEnvironmentEndsTheKeyOfTheBackupAlsoAfterAStartWithAGeneratedOne() throws Exception {
         try (Scene lost = start("lost", LEAKED)) {
             lost.must("target add cold --type directory --encryption off --path @/cold");
-            lost.await("backup --to cold");
+            lost.await("backup create --to cold");
         }
         restoreFiles();
         try (Scene restored = new Scene(folder.resolve("restored"), Map.of(), Optional.empty())) {
@@ -183,7 +183,7 @@ class RootKeyReplacementTest {
     }
 
     private static Optional<String> invitationOf(Scene member) {
-        return Optional.of(find(member.must("cluster invite").out(), "--join (\\S+)"));
+        return Optional.of(find(member.must("node invite").out(), "--join (\\S+)"));
     }
 
     private static void restart(Scene node, Key key) throws Exception {

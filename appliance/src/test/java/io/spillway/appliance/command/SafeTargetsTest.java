@@ -72,7 +72,6 @@ class SafeTargetsTest extends DisasterScenario {
 
         assertThat(run(4, "policy run safe --wait")).contains("local copies stay", "key recovery check");
         run(4, "policy run safe --at +1d --wait");
-        run(4, "policy run " + folder.resolve("safe.yaml") + " --wait");
         assertThat(run(4, "job wait policy:safe:2")).contains("job show policy:safe:2");
         assertThat(run(0, "job show policy:safe:2")).contains("local copies stay");
         assertThat(run(0, "policy run safe")).contains("verdict: the run has planned its moves");

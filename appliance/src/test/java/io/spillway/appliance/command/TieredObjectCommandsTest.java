@@ -97,18 +97,18 @@ class TieredObjectCommandsTest {
     @Test
     void explainShowsTheLastProofAsAuditsChangeIt() throws Exception {
         tiered("proven");
-        assertThat(spillway("explain", "proven/a")).contains("last listed not yet")
+        assertThat(spillway("object", "explain", "proven/a")).contains("last listed not yet")
                 .containsPattern("last verified checksum reported by the target, [0-9]+ seconds? ago");
 
         audit("proven");
-        assertThat(spillway("explain", "proven/a")).contains("last verified a full read, ",
+        assertThat(spillway("object", "explain", "proven/a")).contains("last verified a full read, ",
                 "last listed present with the correct size, ");
-        assertThat(spillway("explain", "proven/b", "--json")).contains("\"proof\":{\"grade\":\"whole\",\"at\":",
+        assertThat(spillway("object", "explain", "proven/b", "--json")).contains("\"proof\":{\"grade\":\"whole\",\"at\":",
                 "\"listed\":\"");
 
         Files.delete(pack("proven"));
         audit("proven");
-        assertThat(spillway("explain", "proven/a")).doesNotContain("last listed")
+        assertThat(spillway("object", "explain", "proven/a")).doesNotContain("last listed")
                 .contains("last verified FAILED: the copy in the target is missing",
                         "last successful verification was a full read");
     }
@@ -118,7 +118,7 @@ class TieredObjectCommandsTest {
         tiered("missing");
         Files.delete(pack("missing"));
 
-        CommandRun failed = CommandRun.of("recall", "missing/a", "--wait", "--timeout", "3m", "--data", folder);
+        CommandRun failed = CommandRun.of("object", "recall", "missing/a", "--wait", "--timeout", "3m", "--data", folder);
         assertThat(failed.code()).isOne();
         assertThat(failed.err().replaceAll("\\s+", " ")).contains("recall failed", "target missing", "object explain");
     }
@@ -126,22 +126,22 @@ class TieredObjectCommandsTest {
     @Test
     void aStayForGoodLastsUntilSomebodyNamesAnotherOne() throws Exception {
         tiered("kept");
-        spillway("recall", "kept/a", "--stay", "forever", "--wait");
-        assertThat(spillway("recall", "kept", "--prefix=", "--stay", "forever", "--wait", "--json"))
+        spillway("object", "recall", "kept/a", "--keep-local", "forever", "--wait");
+        assertThat(spillway("object", "recall", "kept", "--prefix=", "--keep-local", "forever", "--wait", "--json"))
                 .contains("\"stays\":\"forever\"", "\"state\":\"done\"");
-        spillway("recall", "kept/a");
-        spillway("recall", "kept", "--prefix=", "--wait");
+        spillway("object", "recall", "kept/a");
+        spillway("object", "recall", "kept", "--prefix=", "--wait");
 
         for (String object : List.of("kept/a", "kept/b")) {
-            assertThat(spillway("explain", object)).contains("stays indefinitely", "what next nothing")
+            assertThat(spillway("object", "explain", object)).contains("stays indefinitely", "what next nothing")
                     .doesNotContain("9999-");
         }
         assertThat(spillway("policy", "run", "kept", "--at", "+99y", "--wait")).doesNotContain("released");
         assertThat(spillway("policy", "simulate", folder.resolve("kept.yaml"))).isNotEmpty();
 
-        spillway("recall", "kept/a", "--stay", "7d");
-        assertThat(spillway("explain", "kept/a")).contains("stays until");
-        assertThat(spillway("recall", "kept", "--prefix=", "--stay", "0s", "--wait"))
+        spillway("object", "recall", "kept/a", "--keep-local", "7d");
+        assertThat(spillway("object", "explain", "kept/a")).contains("stays until");
+        assertThat(spillway("object", "recall", "kept", "--prefix=", "--keep-local", "0s", "--wait"))
                 .contains("2 objects are already local");
         assertThat(spillway("policy", "run", "kept", "--at", "+31d", "--wait")).contains("2 released");
     }
@@ -150,17 +150,17 @@ class TieredObjectCommandsTest {
     void aPlanTellsRequestsAndTimeAndLeavesNoRecallBehind() throws Exception {
         tiered("planned");
 
-        assertThat(spillway("recall", "planned", "--prefix=", "--plan")).contains(
+        assertThat(spillway("object", "recall", "planned", "--prefix=", "--plan")).contains(
                 "takes 1 to 2 requests and about 1 second, by an assumed 100 MiB and 100 objects a second");
-        spillway("target", "pace", "planned", "--bandwidth", "1MiB/s");
-        assertThat(spillway("recall", "planned", "--prefix=", "--plan"))
+        spillway("target", "limit", "planned", "--bandwidth", "1MiB/s");
+        assertThat(spillway("object", "recall", "planned", "--prefix=", "--plan"))
                 .contains("by the target's limit of 1MiB/s, and an assumed 100 objects a second");
-        assertThat(spillway("recall", "planned", "--prefix=none", "--plan")).contains("no selected object");
-        assertThat(spillway("recalls", "list")).doesNotContain("planned");
+        assertThat(spillway("object", "recall", "planned", "--prefix=none", "--plan")).contains("no selected object");
+        assertThat(spillway("job", "list", "--kind", "recall")).doesNotContain("planned");
 
-        assertThat(CommandRun.of("recall", "planned/a", "--plan", "--data", folder).err().replaceAll("\\s+", " "))
+        assertThat(CommandRun.of("object", "recall", "planned/a", "--plan", "--data", folder).err().replaceAll("\\s+", " "))
                 .contains("nothing was recalled", "spillway object recall planned --prefix a --plan");
-        assertThat(spillway("explain", "planned/a")).doesNotContain("stays");
+        assertThat(spillway("object", "explain", "planned/a")).doesNotContain("stays");
     }
 
     @Test
@@ -192,7 +192,8 @@ class TieredObjectCommandsTest {
         tier.routes().engine().checkTargets();
         assertThat(spillway("target", "evacuate", "leaving")).contains("waiting: target leaving: paused: ");
         assertThat(spillway("target", "evacuate", "leaving", "--json")).contains("\"waits\":[\"target leaving");
-        assertThat(spillway("target", "evacuate", "leaving", "--pause")).doesNotContain("waits");
+        spillway("job", "pause", "evacuation:leaving");
+        assertThat(spillway("target", "evacuate", "leaving")).doesNotContain("waits");
     }
 
     @Test

@@ -169,9 +169,9 @@ final class VerdictScenes {
                 assessed("function batch", "idle local --yes --wait", JobClaims.SELECTION_DONE,
                         "idle local/absent --yes --wait"),
                 assessed("target evacuate", "leaving --to cold --yes --wait", JobClaims.TARGET_EMPTY, "cold --wait",
-                        "stuck --to offloaded --yes --wait --timeout 1s", "stuck --pause --wait",
-                        "stuck --stop --wait"),
-                assessed("job wait", "evacuation:leaving", JobClaims.DONE, "absent", "evacuation:stuck"),
+                        "stuck --to offloaded --yes --wait --timeout 1s"),
+                assessed("job wait", "evacuation:leaving", JobClaims.DONE, "absent", "evacuation:stuck")
+                        .after(on -> on.must("job cancel evacuation:stuck")),
                 assessed("key master rotate", "", CommandClaims.CHANGE_COMPLETE));
     }
 

@@ -31,7 +31,7 @@ final class FuseClient implements AutoCloseable {
             case "rclone" -> new ProcessBuilder(name, "mount", ":s3:" + name, root.toString(), "--s3-provider=Other",
                     "--s3-endpoint=" + url);
             default -> Launcher.normal(launcher.script(), "")
-                    .command(List.of("mount", name, root.toString(), "--endpoint", url,
+                    .command(List.of("bucket", "mount", name, root.toString(), "--endpoint", url,
                             "--credentials", file.toString(), "--cache", folder.resolve("cache").toString()));
         };
         Credentials key = Credentials.read(file);

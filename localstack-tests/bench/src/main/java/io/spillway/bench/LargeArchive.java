@@ -62,7 +62,7 @@ record LargeArchive(Testbed bed, long objects, long batch) implements Scenario {
             throw new IOException("the batch could not be written; the errors are above");
         }
         return List.of(tierOut(node, bucket, batch), measure(node, "recall", "spillway_tier_recalled_objects_total",
-                batch, "recall", bucket, "--prefix", prefix, "--stay", "7d", "--wait", "--yes"));
+                batch, "object", "recall", bucket, "--prefix", prefix, "--keep-local", "7d", "--wait", "--yes"));
     }
 
     /** Runs the policy as of now, so that all runs but a bucket's first are incremental. */

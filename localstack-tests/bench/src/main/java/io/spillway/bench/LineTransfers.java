@@ -121,7 +121,7 @@ record LineTransfers(Testbed bed, LineOptions options, Path minio, Path rclone,
                         "--credentials", keyFile));
                 if (wants(Row.IMPORT)) {
                     try (Appliance node = start(folder.resolve("import"))) {
-                        meter.measureCommand(Row.IMPORT, List.of(node), () -> bed.spillway(node, "import",
+                        meter.measureCommand(Row.IMPORT, List.of(node), () -> bed.spillway(node, "bucket", "import",
                                 "s3://source",
                                 "copy", "--endpoint", far.toString(), "--credentials", keyFile, "--wait", "--yes"));
                         objects.verify(node.load("copy"));

@@ -59,9 +59,9 @@ record LostAppliance(Launcher launcher, Path folder, List<String> place) {
                       - { name: all, when: object.size > 0, then: { tier: %s } }
                     """.formatted(TARGET)).toString());
             for (Import each : imports) {
-                bed.spillway(node, "import", each.tree().toString(), each.destination(), "--wait", "--yes");
+                bed.spillway(node, "bucket", "import", each.tree().toString(), each.destination(), "--wait", "--yes");
             }
-            bed.spillway(node, "policy", "run", "all", "--wait", "--limit", "1d", "--at",
+            bed.spillway(node, "policy", "run", "all", "--wait", "--timeout", "1d", "--at",
                     Instant.now().plus(Duration.ofDays(1)).toString());
             bed.spillway(node, "backup", "create", "--to", TARGET);
         }

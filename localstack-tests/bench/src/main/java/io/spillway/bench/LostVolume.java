@@ -48,14 +48,14 @@ record LostVolume(Testbed bed, long objects) implements Scenario {
                     Volume drained = volumes.get(turn % 2);
                     report.add(replace(nodes, volumes, drained, size, "by drain " + (turn + 1), "drain"));
                     await(drained.folder() + " is not empty", () -> copies(drained).isEmpty());
-                    nodes.spillway("services", "unlock", drained.id());
+                    nodes.spillway("volume", "unlock", drained.id());
                 }
                 Thread.sleep(PAUSE_AFTER_DRAIN);
                 // The volume that was drained last is empty, and the two others have all objects.
                 Volume gone = volumes.get(DRAINS % 2);
                 List<Path> lost = copies(gone);
                 Measurement before = copyPlainly(lost.subList(0, lost.size() / 2), size, folder);
-                Measurement repair = replace(nodes, volumes, gone, size, "anew after the loss of a volume", "lost",
+                Measurement repair = replace(nodes, volumes, gone, size, "anew after the loss of a volume", "abandon",
                         "--yes");
                 await("replicas are still missing",
                         () -> REPAIR_COMPLETE.matcher(nodes.spillway("cluster", "status", "--json")).find());
@@ -79,7 +79,7 @@ record LostVolume(Testbed bed, long objects) implements Scenario {
         S3Load s3 = nodes.first().appliance().load("lost");
         s3.createBucketAs("twice");
         Measurement _ = new Load("fill", 16, count, TIMEOUT, OptionalLong.empty()).run(() -> s3.puts(body));
-        return VOLUME.matcher(nodes.spillway("services", "--json")).results()
+        return VOLUME.matcher(nodes.spillway("volume", "list", "--json")).results()
                 .map(found -> new Volume(found.group(1), Path.of(found.group(2)))).toList();
     }
 
@@ -89,7 +89,7 @@ record LostVolume(Testbed bed, long objects) implements Scenario {
         List<Volume> others = volumes.stream().filter(volume -> !volume.equals(going)).toList();
         long needed = copies(going).size();
         long all = needed + count(others);
-        nodes.spillway(Stream.of(Stream.of("services"), Stream.of(command), Stream.of(going.id()))
+        nodes.spillway(Stream.of(Stream.of("volume"), Stream.of(command), Stream.of(going.id()))
                 .flatMap(words -> words).toArray(String[]::new));
         long begun = System.nanoTime();
         for (long missing = needed; missing > 0; missing = all - count(others)) {

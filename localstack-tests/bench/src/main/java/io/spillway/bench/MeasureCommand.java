@@ -248,7 +248,7 @@ final class MeasureCommand implements Callable<Integer> {
     }
 
     private List<String> notes(Testbed bed) throws IOException, InterruptedException {
-        List<String> version = bed.launcher().run(List.of("version")).lines().toList();
+        List<String> version = bed.launcher().run(List.of("node", "version")).lines().toList();
         return List.of(LocalDate.now(ZoneOffset.UTC) + ", commit " + label + ", " + String.join(", ", version),
                 Machine.describe(work), "made by `" + command + "`, every round on fresh data directories",
                 "appliance in " + bed.launcher().describe()

@@ -51,7 +51,7 @@ final class Nodes implements AutoCloseable {
         settings.add("cluster.address=" + host + ":" + port);
         Optional<String> invitation = nodes.isEmpty()
                 ? Optional.empty()
-                : Optional.of(runAndMatch(TOKEN, "cluster", "invite", "--json").group(1));
+                : Optional.of(runAndMatch(TOKEN, "node", "invite", "--json").group(1));
         nodes.add(new Node(Appliance.start(own, data, settings, invitation), port));
     }
 

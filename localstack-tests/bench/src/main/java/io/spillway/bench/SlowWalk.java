@@ -38,7 +38,7 @@ record SlowWalk(Testbed bed, Path tree) implements Scenario {
 
     private double timePlan(Appliance node) throws IOException, InterruptedException {
         long begun = System.nanoTime();
-        String _ = bed.spillway(node, "import", tree.toString(), "walked", "--plan");
+        String _ = bed.spillway(node, "bucket", "import", tree.toString(), "walked", "--plan");
         return (System.nanoTime() - begun) / 1e9;
     }
 }

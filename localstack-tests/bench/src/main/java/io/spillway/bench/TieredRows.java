@@ -40,12 +40,12 @@ record TieredRows(Testbed bed, LineOptions options, LineObjects objects, LineMet
         clearCache();
         if (wants(Row.EXPORT)) {
             bed.withFolder("export", files -> {
-                command(Row.EXPORT, "export", BUCKET, files.toAbsolutePath().toString(), "--wait", "--yes");
+                command(Row.EXPORT, "bucket", "export", BUCKET, files.toAbsolutePath().toString(), "--wait", "--yes");
                 objects.verify(files);
             });
         }
         if (wants(Row.RECALL)) {
-            command(Row.RECALL, "recall", BUCKET, "--prefix=", "--stay", "1h", "--wait", "--yes");
+            command(Row.RECALL, "object", "recall", BUCKET, "--prefix=", "--keep-local", "1h", "--wait", "--yes");
             requireAll("spillway_tier_recalled_objects_total");
         }
         if (wants(Row.EVACUATE)) {

@@ -81,7 +81,7 @@ final class TieringDriver {
     /** Backs up all metadata, and reports the cost. The time includes the command's start and polling. */
     void backUp(Appliance appliance, String what, Report report) throws IOException, InterruptedException {
         ProcessUsage before = ProcessUsage.of(appliance.pid());
-        Run run = measured(Pattern.compile("\"bytes\":([0-9]+)"), List.of("backup", "--to", TARGET, "--json"));
+        Run run = measured(Pattern.compile("\"bytes\":([0-9]+)"), List.of("backup", "create", "--to", TARGET, "--json"));
         report.add(new Figure(what, "MiB", run.due() / (double) (1 << 20)));
         report.add(new Figure(what, "s", run.seconds()));
         report.add(new Figure(what, "CPU s", ProcessUsage.of(appliance.pid()).since(before).cpuSeconds()));
@@ -95,7 +95,7 @@ final class TieringDriver {
     /** Runs the bucket's active policy, and waits for its moves and releases. */
     Run runPolicy(String bucket) throws IOException, InterruptedException {
         return measured(DUE, List.of("policy", "run", bucket, "--wait", "--at", Instant.now().plus(AHEAD).toString(),
-                "--limit", "1d", "--json"));
+                "--timeout", "1d", "--json"));
     }
 
     /** Starts a policy run without waiting for its moves. */
@@ -114,11 +114,11 @@ final class TieringDriver {
 
     /** No move begins until {@link #resumeMoves}. */
     void pauseMoves() throws IOException, InterruptedException {
-        run(List.of("target", "pace", TARGET, "--budget", "1 calls/day"));
+        run(List.of("target", "limit", TARGET, "--budget", "1 calls/day"));
     }
 
     void resumeMoves() throws IOException, InterruptedException {
-        run(List.of("target", "pace", TARGET, "--budget", "none"));
+        run(List.of("target", "limit", TARGET, "--budget", "none"));
     }
 
     void allowMoves(String bucket) throws IOException, InterruptedException {

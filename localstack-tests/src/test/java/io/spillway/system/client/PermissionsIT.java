@@ -38,15 +38,15 @@ class PermissionsIT {
                 Map.of("AWS_CONFIG_FILE", folder.resolve("none").toString(), "AWS_EC2_METADATA_DISABLED", "true"));
         assertThat(run.code()).as(run.output()).isZero();
 
-        assertThat(spillway(appliance, "access explain anonymous-access")).contains("Public access: yes",
+        assertThat(spillway(appliance, "bucket access explain anonymous-access")).contains("Public access: yes",
                 "*: allow s3:GetObject");
-        assertThat(spillway(appliance, "access explain anonymous-access/k --action GetObject"))
+        assertThat(spillway(appliance, "bucket access explain anonymous-access/k --action GetObject"))
                 .contains("Allowed: statement 1 of the bucket policy");
-        assertThat(spillway(appliance, "access explain anonymous-access/k --action s3:PutObject"))
+        assertThat(spillway(appliance, "bucket access explain anonymous-access/k --action s3:PutObject"))
                 .contains("Denied: no policy or ACL");
         assertThat(spillway(appliance,
-                "access explain explicit-deny/k --action GetObject --context aws:SourceIp=127.0.0.9"))
+                "bucket access explain explicit-deny/k --action GetObject --context aws:SourceIp=127.0.0.9"))
                 .contains("Denied: statement 1");
-        assertThat(spillway(appliance, "access explain explicit-deny --action Get")).contains("no operation needs");
+        assertThat(spillway(appliance, "bucket access explain explicit-deny --action Get")).contains("no operation needs");
     }
 }

@@ -28,7 +28,7 @@ class EncryptedClusterIT {
                             () -> all.get(node).putInParts("by-" + node, List.of(body)), Thread::startVirtualThread))
                     .toList().forEach(CompletableFuture::join);
             assertThat(nodes.data(1).resolve("encryption")).isNotEmptyDirectory();
-            nodes.spillway(0, "master-key", "renew");
+            nodes.spillway(0, "key", "master", "rotate");
             nodes.restart(1);
             nodes.awaitEqualFiles();
             nodes.node(2).kill();

@@ -72,7 +72,7 @@ class ErasureCodingIT {
     }
 
     private static JsonNode chunks(Path data, String key) {
-        return spillway(data, "explain", BUCKET + "/" + key, "--json").at("/placement/metachunks/0/chunks");
+        return spillway(data, "object", "explain", BUCKET + "/" + key, "--json").at("/placement/metachunks/0/chunks");
     }
 
     /** The code of each chunk of the first metachunk; "null" for a copy. */
@@ -120,16 +120,16 @@ class ErasureCodingIT {
             runRule(data, "tier: cold");
             for (String key : objects.keySet()) {
                 assertThat(codes(data, key)).isEmpty();
-                spillway(data, "recall", BUCKET + "/" + key, "--wait");
+                spillway(data, "object", "recall", BUCKET + "/" + key, "--wait");
                 assertThat(codes(data, key)).hasSize(6).containsOnly("4+2");
             }
             bucket.put("never-tiered", body("never-tiered", 1_200_000));
             bucket.put("small", body("small", 600_000));
             assertThat(codes(data, "small")).hasSize(3).containsOnly("null");
-            spillway(data, "backup", "--to", "cold");
+            spillway(data, "backup", "create", "--to", "cold");
         }
         Launch restored = Launch.on(folder.resolve("restored")).with(volumes(data, 4));
-        spillway(restored.data(), "restore", "--from", "cold", "--type", "directory", "--path", cold, "--set",
+        spillway(restored.data(), "backup", "restore", "--from", "cold", "--type", "directory", "--path", cold, "--set",
                 volumes(data, 4), "--yes");
         try (RunningAppliance node = EmbeddedAppliance.start(restored);
                 Bucket bucket = new Bucket(node.s3(), ApplianceCredentials.of(restored.data()), BUCKET)) {
@@ -234,8 +234,8 @@ class ErasureCodingIT {
                 assertAllReadable(bucket);
             }
             String lost = chunks(data, "key").at("/0/volume").asText();
-            crashDuring(nodes, () -> spillway(data, "services", "lost", lost, "--yes"), crash, "1 disk or 1 node");
-            assertThat(spillway(data, "explain", BUCKET + "/key", "--json").toString()).doesNotContain(lost);
+            crashDuring(nodes, () -> spillway(data, "volume", "abandon", lost, "--yes"), crash, "1 disk or 1 node");
+            assertThat(spillway(data, "object", "explain", BUCKET + "/key", "--json").toString()).doesNotContain(lost);
 
             AcknowledgedWrites ledger = new AcknowledgedWrites();
             bucket.createAnother("busy");
@@ -255,12 +255,12 @@ class ErasureCodingIT {
 
     /** Slows repair, crashes once it has begun new files, and lets it finish. */
     private static void crashDuring(Nodes nodes, Step work, Step crash, String done) throws Exception {
-        spillway(nodes.data(0), "jobs", "pace", "repair", "1MiB");
+        spillway(nodes.data(0), "job", "limit", "repair", "1MiB");
         Set<Path> before = allChunks(nodes);
         work.take();
         Poll.awaitThat("new files", TIMEOUT, () -> !before.containsAll(allChunks(nodes)));
         assertThat(nodes.spillway(0, "status")).doesNotContain(done);
-        spillway(nodes.data(0), "jobs", "pace", "repair", "0B");
+        spillway(nodes.data(0), "job", "limit", "repair", "default");
         crash.take();
         awaitStatus(nodes, done);
     }

@@ -51,7 +51,7 @@ class FunctionTriggersIT {
             nodes.restartEmbedded(0);
             ask(data, "function", "quota", "--run-time", "none");
             Poll.awaitThat("the batch", TIMEOUT,
-                    () -> nodes.spillway(0, "function", "batches", "tagger").contains("done"));
+                    () -> nodes.spillway(0, "job", "list", "--kind", "batch").contains("done"));
             awaitTags(s3, "new/", 50);
             awaitTags(s3, "old/", 20);
         }

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.appliance.Poll;
+import io.spillway.system.command.AdminApi;
 import io.spillway.system.command.SuppliedKey;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,10 +52,10 @@ class ImportOnThreeNodesIT {
             String id = json(
                     nodes.spillway(other, "bucket", verb, share.toString(), "archive", "--rate", "50KB", "--json"))
                     .get("transfer").asText();
+            var api = new AdminApi(nodes.data(other));
             Poll.awaitThat("some files have arrived", SOON,
                     () -> {
-                        JsonNode progress = json(nodes.spillway(other, "transfers", "show", id, "--json"))
-                                .get("progress");
+                        JsonNode progress = api.get("/v1/transfers/" + id).get("progress");
                         // An offload counts its files only behind the packs of a whole window.
                         return progress.at("/copied/objects").asInt() > 10
                                 || progress.at("/done/bytes").asInt() > 1_000_000;
@@ -62,9 +63,10 @@ class ImportOnThreeNodesIT {
 
             nodes.node(leader).kill();
             Poll.awaitThat("a new leader takes a change", SOON,
-                    () -> nodes.spillway(other, "transfers", "rate", id, "0").contains("running"));
+                    () -> nodes.spillway(other, "job", "limit", id, "default").contains("running"));
 
-            JsonNode job = json(nodes.spillway(other, "transfers", "show", id, "--wait", "--json"));
+            nodes.spillway(other, "job", "wait", id);
+            JsonNode job = api.get("/v1/transfers/" + id);
             assertThat(job.at("/progress/copied/objects").asInt()).as(job.toString()).isEqualTo(FILES);
             assertThat(job.at("/report/identical/objects").asInt()).isEqualTo(FILES);
             try (Bucket bucket = nodes.bucket(other, "archive")) {

@@ -144,7 +144,7 @@ class LostClusterIT {
         nodes.node(2).kill();
         Poll.awaitThat("no quorum", TIMEOUT,
                 () -> said("cluster", "status", "--data", data).contains("cluster recover"));
-        CommandProcess replace = CommandProcess.within("cluster", "replace", id(1), "--data", data);
+        CommandProcess replace = CommandProcess.within("node", "replace", id(1), "--data", data);
         assertThat(replace.code()).isOne();
         assertThat(replace.err()).containsIgnoringWhitespaces("cluster recover");
         nodes.node(0).kill();
@@ -169,7 +169,7 @@ class LostClusterIT {
             assertThatThrownBy(() -> bucket.put("new", new byte[10])).hasMessageContaining("needs 2 writable volumes");
         }
         Poll.awaitThat("the unreadable objects to be listed", TIMEOUT,
-                () -> CommandProcess.within("lost", "--data", data).code() == 4);
+                () -> CommandProcess.within("object", "lost", "--data", data).code() == 4);
         assertThatThrownBy(() -> nodes.restart(1)).hasMessageContaining("the cluster was recovered");
 
         // Only a leader with the cluster secret admits a peer, so the node without it comes last.
@@ -185,7 +185,7 @@ class LostClusterIT {
         Path cold = folder.resolve("cold");
         nodes.spillway(0, "target", "add", "cold", "--encryption", "off", "--type", "directory", "--path",
                 cold.toString());
-        nodes.spillway(0, "backup", "--to", "cold");
+        nodes.spillway(0, "backup", "create", "--to", "cold");
         Path unmounted = Files.move(cold, folder.resolve("unmounted"));
         Poll.awaitThat("an alarm", TIMEOUT,
                 () -> said("status", "--data", nodes.data(1)).contains("cold is not mounted on 3 of 3"));
@@ -198,7 +198,7 @@ class LostClusterIT {
         nodes.close();
 
         Path data = folder.resolve("restored");
-        assertThat(CommandProcess.within("restore", "--from", "cold", "--type", "directory", "--path", cold,
+        assertThat(CommandProcess.within("backup", "restore", "--from", "cold", "--type", "directory", "--path", cold,
                 "--yes", "--master-key", nodes.data(0).resolve("master.key"), "--set", volumes(0, 1), "--data", data))
                 .matches(run -> run.code() == 0);
         ApplianceProcess restored = start(machine(1, "restored", 0, 1).with(peers()));
@@ -224,7 +224,7 @@ class LostClusterIT {
         try (NodeClient client = new NodeClient(NodeAddress.parse(nodes.address(1)),
                 NodeCertificates.open(nodes.data(2).resolve("cluster/node.p12")))) {
             assertThat(isRefused(client)).isFalse();
-            nodes.spillway(0, "cluster", "remove", id(2).toString(), "--yes");
+            nodes.spillway(0, "node", "remove", id(2).toString(), "--yes");
             Poll.awaitThat("the revocation", TIMEOUT, () -> isRefused(client));
         }
 

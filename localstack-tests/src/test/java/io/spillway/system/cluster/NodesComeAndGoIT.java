@@ -18,6 +18,7 @@ import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.appliance.Poll;
+import io.spillway.system.command.AdminApi;
 import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,7 +61,7 @@ class NodesComeAndGoIT {
 
     private static String volume(Nodes nodes, int node) throws IOException {
         Matcher line = Pattern.compile("\"volume\":\"([^\"]+)\",\"node\":\"" + nodes.id(node))
-                .matcher(nodes.spillway(0, "services", "--json").replaceAll("\\s", ""));
+                .matcher(nodes.spillway(0, "volume", "list", "--json").replaceAll("\\s", ""));
         assertThat(line.find()).isTrue();
         return line.group(1);
     }
@@ -90,19 +91,19 @@ class NodesComeAndGoIT {
         try (Nodes nodes = Nodes.start(folder, 3)) {
             byte[] bytes = putForty(nodes, "twice");
             putForty(nodes, "more");
-            nodes.spillway(0, "jobs", "pace", "repair", "20MiB");
-            nodes.spillway(1, "services", "drain", volume(nodes, 2));
+            nodes.spillway(0, "job", "limit", "repair", "20MiB");
+            nodes.spillway(1, "volume", "drain", volume(nodes, 2));
             Poll.awaitThat("the volume to be empty", PATIENCE, () -> chunkFiles(nodes, 2) == 0);
-            assertThat(nodes.spillway(1, "services").replaceAll("\\s+", " ")).contains(volume(nodes, 2) + " 0 ",
+            assertThat(nodes.spillway(1, "volume", "list").replaceAll("\\s+", " ")).contains(volume(nodes, 2) + " 0 ",
                     "draining");
-            assertThat(nodes.spillway(2, "jobs").replaceAll("\\s+", " ")).contains("repair", "at 20 MiB/s");
+            assertThat(nodes.spillway(2, "job", "show", "repair").replaceAll("\\s+", " ")).contains("limit 20 MiB/s");
             // Each node has a copy of some that had to move, and draws one in six of all at least.
             Poll.awaitThat("all three nodes to have made copies", PATIENCE,
-                    () -> Pattern.compile("\"made\" ?: ?[1-9]").matcher(nodes.spillway(1, "jobs", "--json")).results()
-                            .count() == 3);
+                    () -> new AdminApi(nodes.data(1)).get("/v1/jobs").findValues("made").stream()
+                            .filter(made -> made.asLong() > 0).count() == 3);
 
-            nodes.spillway(1, "services", "unlock", volume(nodes, 2));
-            nodes.spillway(1, "services", "lost", volume(nodes, 0), "--yes");
+            nodes.spillway(1, "volume", "unlock", volume(nodes, 2));
+            nodes.spillway(1, "volume", "abandon", volume(nodes, 0), "--yes");
             Poll.awaitThat("the copies to be made anew", PATIENCE, () -> chunkFiles(nodes, 2) == 80);
             nodes.node(0).kill();
             readForty(nodes, "twice", bytes);
@@ -135,13 +136,13 @@ class NodesComeAndGoIT {
                 String id = nodes.id(node);
                 try (Clients clients = Clients.start(nodes, other, "upgrade-" + node)) {
                     clients.awaitMore();
-                    nodes.spillway(other, "services", "lock", id);
+                    nodes.spillway(other, "node", "lock", id);
                     Poll.awaitThat("another node to lead", PATIENCE,
                             () -> !List.of(locked, -1).contains(nodes.leader(other)));
                     assertThat(nodes.node(node).stop()).isZero();
                     clients.awaitMore();
                     nodes.restart(node);
-                    nodes.spillway(other, "services", "unlock", id);
+                    nodes.spillway(other, "node", "unlock", id);
                     clients.awaitMore();
                     clients.stopWithoutErrors();
                     clients.audit(node);
@@ -180,13 +181,13 @@ class NodesComeAndGoIT {
             assertThat(chunkFiles(nodes, 2)).isPositive();
             String leaving = nodes.id(2);
 
-            nodes.spillway(0, "jobs", "pause", "repair");
+            nodes.spillway(0, "job", "pause", "repair");
             // A job caches its order for less than this, however fast it runs.
             Thread.sleep(Duration.ofSeconds(2));
-            nodes.spillway(0, "services", "decommission", leaving);
+            nodes.spillway(0, "node", "decommission", leaving);
             Thread.sleep(Duration.ofSeconds(15));
             assertThat(nodes.spillway(0, "cluster", "status")).as("while repair is paused").contains(leaving);
-            nodes.spillway(1, "jobs", "resume", "repair");
+            nodes.spillway(1, "job", "resume", "repair");
             Poll.awaitThat("the node to leave", PATIENCE,
                     () -> !nodes.spillway(0, "cluster", "status").contains(leaving));
             nodes.node(2).kill();
@@ -205,7 +206,7 @@ class NodesComeAndGoIT {
             // With two nodes, new objects have one copy.
             clients.stopWithoutErrors();
 
-            nodes.spillway(1, "cluster", "remove", lost, "--yes");
+            nodes.spillway(1, "node", "remove", lost, "--yes");
 
             Poll.awaitThat("each object to be on two nodes again", PATIENCE,
                     () -> nodes.spillway(0, "cluster", "status").contains("on one node only: nothing"));
@@ -241,10 +242,10 @@ class NodesComeAndGoIT {
                 again.kill();
             }
 
-            nodes.spillway(0, "cluster", "remove", id, "--yes");
+            nodes.spillway(0, "node", "remove", id, "--yes");
             Poll.awaitThat("an alarm", PATIENCE, () -> CommandProcess.within("status", "--data", nodes.data(0)).out()
                     .contains("objects without a copy"));
-            assertThat(CommandProcess.within("lost", "--data", nodes.data(1)).out().lines())
+            assertThat(CommandProcess.within("object", "lost", "--data", nodes.data(1)).out().lines())
                     .filteredOn(line -> line.startsWith("single/key-")).hasSize((int) there);
         }
     }

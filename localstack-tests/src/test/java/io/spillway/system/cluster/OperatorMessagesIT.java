@@ -62,10 +62,10 @@ class OperatorMessagesIT {
 
             for (String key : keys) {
                 assertThat(bucket.read(key)).isEmpty();
-                String printed = cli.done("explain films/" + key).split("spillway object expired restore ", 2)[1]
+                String printed = cli.done("object explain films/" + key).split("spillway object expired restore ", 2)[1]
                         .strip();
                 assertThat(CommandProcess
-                        .within((Object[]) ("expired restore --data " + data + " " + printed).split(" ", -1)).out())
+                        .within((Object[]) ("object expired restore --data " + data + " " + printed).split(" ", -1)).out())
                         .startsWith("restored: 1,");
                 assertThat(bucket.read(key)).isPresent();
             }

@@ -49,19 +49,19 @@ class RollingUpgradeIT {
             nodes.addEmbedded();
             nodes.add(old);
             assertThat(ask(nodes.data(1), "status").code()).isZero();
-            CommandProcess early = ask(nodes.data(1), "upgrade", "finish", "--yes");
+            CommandProcess early = ask(nodes.data(1), "cluster", "upgrade", "finish", "--yes");
             assertThat(early.code()).isOne();
             assertThat(early.err()).contains(nodes.address(0), nodes.address(2), "older release");
 
             underLoad(nodes, 2, "first", () -> nodes.restartWith(0, current));
             underLoad(nodes, 0, "last", () -> upgradeToEmbedded(nodes, 2));
-            assertThat(nodes.spillway(2, "upgrade", "status", "--json")).contains("READY");
+            assertThat(nodes.spillway(2, "cluster", "upgrade", "status", "--json")).contains("READY");
             underLoad(nodes, 0, "back", () -> nodes.restartWith(1, old));
-            assertThat(nodes.spillway(2, "upgrade", "status", "--json")).contains("WAITING");
+            assertThat(nodes.spillway(2, "cluster", "upgrade", "status", "--json")).contains("WAITING");
             nodes.awaitEqualFiles();
             underLoad(nodes, 2, "finish", () -> {
                 upgradeToEmbedded(nodes, 1);
-                assertThat(ask(nodes.data(1), "upgrade", "finish", "--yes")).matches(finish -> finish.code() == 0);
+                assertThat(ask(nodes.data(1), "cluster", "upgrade", "finish", "--yes")).matches(finish -> finish.code() == 0);
             });
             nodes.awaitEqualFiles();
 

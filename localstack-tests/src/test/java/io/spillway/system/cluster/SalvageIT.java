@@ -73,9 +73,9 @@ class SalvageIT {
             for (int i = 0; i < 150; i++) {
                 lost.put("inline-" + i, new byte[8000]);
             }
-            await(nodes, "target cold: ", "backup", "--to", "cold");
+            await(nodes, "target cold: ", "backup", "create", "--to", "cold");
             write(lost, "before");
-            await(nodes, "1 bucket sent", "backup", "--to", "cold");
+            await(nodes, "1 bucket sent", "backup", "create", "--to", "cold");
             assertThat(files("**/cold/**.after-*")).isNotEmpty();
             write(lost, "after");
             for (int i = 0; i < NODES; i++) {
@@ -87,11 +87,11 @@ class SalvageIT {
             List<Path> chunks = nodes.chunks(0);
             nodes.restartAll();
 
-            await(nodes, "done, 153 restored, 2 rebuilt, 1 doubtful", "salvage", "photos");
+            await(nodes, "done, 153 restored, 2 rebuilt, 1 doubtful", "bucket", "salvage", "photos");
             assertThat(nodes.chunks(0)).containsAll(chunks);
             await(nodes, "salvage photos --discard", "status", "--json");
-            await(nodes, "Check bucket photos-salvaged, then run: spillway bucket salvage photos --discard", "salvage");
-            await(nodes, "discarded", "salvage", "photos", "--discard", "--yes");
+            await(nodes, "Check bucket photos-salvaged, then run: spillway bucket salvage photos --discard", "bucket", "salvage");
+            await(nodes, "discarded", "bucket", "salvage", "photos", "--discard", "--yes");
 
             assertThat(nodes.chunks(0)).doesNotContainAnyElementsOf(chunks);
             objects.forEach((key, body) -> assertThat(salvaged.read(key).orElseThrow()).as(key).isEqualTo(body));

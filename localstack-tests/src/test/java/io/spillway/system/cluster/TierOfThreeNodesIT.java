@@ -86,26 +86,26 @@ class TierOfThreeNodesIT {
                 tier(data, target);
                 Files.move(target, away);
                 Files.createDirectory(target);
-                done(data, "recall", BUCKET, "--prefix=", "--yes");
-                assertThat(done(data, "recalls", "list")).contains("running");
+                done(data, "object", "recall", BUCKET, "--prefix=", "--yes");
+                assertThat(done(data, "job", "list", "--kind", "recall", "--json")).contains("\"state\":\"running\"");
 
                 nodes.node(first).kill();
 
                 Poll.awaitThat("another node leads", PATIENCE, () -> !List.of(-1, first).contains(nodes.leader(other)));
-                assertThat(done(data, "recalls", "list")).contains("running");
+                assertThat(done(data, "job", "list", "--kind", "recall", "--json")).contains("\"state\":\"running\"");
                 String place = nodes.address(nodes.leader(other));
                 Poll.awaitThat("an alarm that names the target and the node", PATIENCE,
                         () -> at(data, "status").out().replaceAll("\\s+", " ")
                                 .contains("target cold: paused at node " + place + ": the target folder " + target
                                         + " is not mounted"));
                 assertThat(target).as("nothing is written into an empty mount point").isEmptyDirectory();
-                assertThat(done(data, "lost")).contains("no object is lost");
+                assertThat(done(data, "object", "lost")).contains("no object is lost");
 
                 Files.delete(target);
                 Files.move(away, target);
 
                 Poll.awaitThat("the recall is done", PATIENCE,
-                        () -> at(data, "recalls", "list").out().contains("done"));
+                        () -> at(data, "job", "list", "--kind", "recall").out().contains("done"));
                 readAll(bucket);
             }
         }
@@ -138,7 +138,7 @@ class TierOfThreeNodesIT {
 
             Poll.awaitThat("the node with the folder to lead", PATIENCE, () -> nodes.leader(mounted) == mounted);
 
-            done(nodes.data(first), "recall", BUCKET, "--prefix=", "--yes", "--wait");
+            done(nodes.data(first), "object", "recall", BUCKET, "--prefix=", "--yes", "--wait");
             try (Bucket bucket = nodes.bucket(mounted, BUCKET)) {
                 readAll(bucket);
             }
@@ -173,7 +173,7 @@ class TierOfThreeNodesIT {
             }
             byte[] former = masterKey(nodes, first);
             CompletableFuture<CommandProcess> cutShort = CompletableFuture
-                    .supplyAsync(() -> at(data, "master-key", "renew"));
+                    .supplyAsync(() -> at(data, "key", "master", "rotate"));
             Poll.awaitThat("another key that seals", PATIENCE, () -> {
                 try {
                     return !Arrays.equals(Arrays.copyOf(masterKey(nodes, third), former.length), former);
@@ -186,11 +186,11 @@ class TierOfThreeNodesIT {
 
             assertThat(cutShort.get().code()).isNotZero();
             readAt(nodes, second, third);
-            assertThat(at(data, "master-key", "renew").err()).contains("all nodes have to take part");
+            assertThat(at(data, "key", "master", "rotate").err()).contains("all nodes have to take part");
             nodes.restart(first);
             nodes.restart(third);
             readAt(nodes, first, second, third);
-            done(data, "master-key", "renew");
+            done(data, "key", "master", "rotate");
             for (int node = 0; node < 3; node++) {
                 assertThat(masterKey(nodes, node)).hasSize(former.length).isNotEqualTo(former)
                         .isEqualTo(masterKey(nodes, 0));

@@ -88,7 +88,7 @@ class WorkOfManyGroupsIT {
 
     private void prepare(String webhook) throws Exception {
         awaitGroups();
-        ask("webhook", "add", "hook", webhook, "--inside");
+        ask("webhook", "add", "hook", webhook, "--allow-private");
         try (S3Client s3 = nodes.atOneName()) {
             for (int group = 1; group <= GROUPS; group++) {
                 String bucket = "raw-" + group;
@@ -105,7 +105,7 @@ class WorkOfManyGroupsIT {
         Files.writeString(folder.resolve("recovery-key"), ask("target", "add", "cold", "--type", "directory", "--path",
                 folder.resolve("cold"), "--off-site").get("recoveryKey").asText());
         ask("key", "recovery", "check", "--recovery-key", folder.resolve("recovery-key"));
-        ask("target", "pace", "cold", "--bandwidth", "2MiB/s");
+        ask("target", "limit", "cold", "--bandwidth", "2MiB/s");
         ask("policy", "apply", Files.writeString(folder.resolve("policy.yaml"), """
                 apiVersion: spillway/v1
                 policy: archive
@@ -119,7 +119,7 @@ class WorkOfManyGroupsIT {
         awaitEvents();
         assertThat(runPolicy().at("/rules/0/planned").asInt()).isEqualTo(written.size());
         assertThat(ask("status").findValue("movedToday").asInt()).isEqualTo(written.size());
-        assertThat(ask("activity").valueStream().filter(one -> one.get("kind").asText().equals("policy")))
+        assertThat(ask("job", "activity").valueStream().filter(one -> one.get("kind").asText().equals("policy")))
                 .singleElement().returns(written.size(), one -> one.get("objects").asInt());
         assertThat(ask("webhook", "list").findValue("delivered").asInt()).isGreaterThanOrEqualTo(written.size());
         assertThat(nodesWith("spillway_tier_moved_objects_total")).hasSizeGreaterThan(1).doesNotContain(STORAGE);
@@ -154,7 +154,7 @@ class WorkOfManyGroupsIT {
     /** No leader has used the budget up alone. */
     private void aBudgetCountsTheMovesOfAllLeaders() throws Exception {
         int moved = written.size();
-        ask("target", "pace", "cold", "--budget", "3MB/month");
+        ask("target", "limit", "cold", "--budget", "3MB/month");
         write("over-budget");
         Poll.awaitThat("the leaders to share their usage", TIMEOUT,
                 () -> ask("target", "list").findPath("restsUntil").isTextual());
@@ -163,9 +163,9 @@ class WorkOfManyGroupsIT {
         Thread.sleep(Duration.ofSeconds(1));
         ask("policy", "run", "archive", "--at", later());
         Poll.awaitThat("the budget to hold every leader", TIMEOUT, () -> IntStream.rangeClosed(1, GROUPS)
-                .allMatch(group -> ask("explain", "raw-" + group + "/over-budget0").toString().contains("budget of")));
+                .allMatch(group -> ask("object", "explain", "raw-" + group + "/over-budget0").toString().contains("budget of")));
         assertThat(ask("status").findValue("movedToday").asInt()).isEqualTo(moved);
-        ask("target", "pace", "cold", "--budget", "none");
+        ask("target", "limit", "cold", "--budget", "none");
         runPolicy();
     }
 
@@ -182,7 +182,7 @@ class WorkOfManyGroupsIT {
 
     private void aMovedBucketIsRecalled() throws Exception {
         ask("cluster", "move", "raw-1", "--to", 2, "--wait");
-        ask("recall", "raw-1", "--prefix=", "--yes", "--wait");
+        ask("object", "recall", "raw-1", "--prefix=", "--yes", "--wait");
         assertThat(ask("status").get("recalledToday").asInt()).isEqualTo(2 * OBJECTS);
         ask("cluster", "move", "raw-1", "--to", 1, "--wait");
     }
@@ -209,7 +209,7 @@ class WorkOfManyGroupsIT {
             assertThat(bucket.read("k")).hasValue(bytes("good"));
             bucket.delete("k");
         }
-        ask("policy", "remove", "safe", "--yes");
+        ask("policy", "delete", "safe", "--yes");
         ask("bucket", "history", "purge", "safe", "--before", Instant.now(), "--yes");
         try (S3Client s3 = nodes.atOneName()) {
             s3.deleteBucket(request -> request.bucket("safe"));
@@ -260,7 +260,7 @@ class WorkOfManyGroupsIT {
         assertThat(JSON.readTree(run.out()).at("/rules/0/planned").asLong()).as(run.toString())
                 .isEqualTo(alive * OBJECTS);
         assertThat(run.out()).contains("was passed over");
-        CommandProcess backup = command(nodes.data(STORAGE), "backup", "--to", "cold");
+        CommandProcess backup = command(nodes.data(STORAGE), "backup", "create", "--to", "cold");
         assertThat(backup.code()).isNotZero();
         assertThat(JSON.readTree(backup.out()).findValue("failures")).as(backup.toString())
                 .hasSize(GROUPS - (int) alive);
@@ -297,13 +297,13 @@ class WorkOfManyGroupsIT {
             assertThat(ask("site", "promote", "--yes").get("role").asText()).isEqualTo("WRITES");
             Poll.awaitThat("the target to return", TIMEOUT,
                     () -> ask("target", "list").findValuesAsText("state").contains("in service"));
-            ask("backup", "--to", "cold");
+            ask("backup", "create", "--to", "cold");
         }
     }
 
     private void oneNodeRestoresAll() throws Exception {
         Path data = folder.resolve("restored");
-        CommandProcess restore = CommandProcess.run(TIMEOUT, "restore", "--from", "cold", "--type", "directory",
+        CommandProcess restore = CommandProcess.run(TIMEOUT, "backup", "restore", "--from", "cold", "--type", "directory",
                 "--path",
                 folder.resolve("cold"), "--yes", "--master-key", nodes.data(0).resolve("master.key"), "--recovery-key",
                 folder.resolve("recovery-key"), "--data", data);

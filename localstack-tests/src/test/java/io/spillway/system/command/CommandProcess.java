@@ -19,8 +19,8 @@ import io.spillway.system.appliance.PackagedAppliance.Cache;
 /** One command, run to its end: as a child process, or within this one, which spares the start of a machine. */
 public record CommandProcess(int code, String out, String err) {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
-    /** These open the directory themselves, and do not ask an appliance. */
-    private static final Set<String> HAVE_A_DIRECTORY = Set.of("serve", "init", "restore");
+    /** Like serve, these open the directory themselves, and do not ask an appliance. */
+    private static final Set<String> HAVE_A_DIRECTORY = Set.of("node init", "backup restore");
 
     public static CommandProcess run(Object... arguments) throws IOException, InterruptedException {
         return run(PATIENCE, arguments);
@@ -77,7 +77,8 @@ public record CommandProcess(int code, String out, String err) {
     }
 
     private static ProcessBuilder builder(Path lib, Map<String, String> environment, Object... arguments) {
-        Cache cache = arguments.length > 0 && HAVE_A_DIRECTORY.contains(arguments[0].toString())
+        List<String> words = Arrays.stream(arguments).limit(2).map(Object::toString).toList();
+        Cache cache = words.indexOf("serve") == 0 || HAVE_A_DIRECTORY.contains(String.join(" ", words))
                 ? Cache.STARTUP
                 : Cache.COMMANDS;
         List<String> command = PackagedAppliance.command(lib, cache,

@@ -64,7 +64,7 @@ final class ManualExamplesIT {
     @Test
     @Order(1)
     void theQuickStartTiersItsObject() {
-        CommandProcess explanation = CommandProcess.within("explain", "raw-photos/2026/holiday.jpg", "--data",
+        CommandProcess explanation = CommandProcess.within("object", "explain", "raw-photos/2026/holiday.jpg", "--data",
                 folder.resolve("spillway-data"));
         assertThat(explanation.out()).contains("tier to archive: released");
     }

@@ -78,7 +78,7 @@ class PrivateFilesIT {
             command("target", "add", "cold", "--recovery-key", SuppliedKey.FILE, "--type", "directory", "--path",
                     folder.resolve("made/target"), "--data",
                     data);
-            command("backup", "--to", "cold", "--data", data);
+            command("backup", "create", "--to", "cold", "--data", data);
         } finally {
             appliance.destroy();
             assertThat(appliance.waitFor(2, TimeUnit.MINUTES)).isTrue();

@@ -89,7 +89,7 @@ class ServeIT {
             assertThat(CommandProcess.run("key", "list", "--json", "--data", data).out())
                     .contains("\"account\":\"research\"").doesNotContain(secret.group(1));
 
-            CommandProcess lost = CommandProcess.run("explain", "nowhere/key", "--data", data);
+            CommandProcess lost = CommandProcess.run("object", "explain", "nowhere/key", "--data", data);
             assertThat(lost.code()).isEqualTo(1);
             assertThat(lost.err()).isEqualTo("spillway: bucket nowhere does not exist\n");
 
@@ -110,7 +110,7 @@ class ServeIT {
             bucket.create();
             bucket.put("a/b c.jpg", new byte[100_000]);
 
-            CommandProcess explained = CommandProcess.within("explain", "photos/a/b c.jpg", "--data", data);
+            CommandProcess explained = CommandProcess.within("object", "explain", "photos/a/b c.jpg", "--data", data);
 
             assertThat(explained.err()).isEmpty();
             assertThat(explained.out()).contains("storage policy  single", "size            97.7 KiB (100000 bytes)")
@@ -161,7 +161,7 @@ class ServeIT {
 
         assertRefused("run spillway node init", (Object[]) options);
         assertThat(folder).isEmptyDirectory();
-        assertThat(CommandProcess.run("init", "--data", data, "--set", "volumes=" + volume).code()).isZero();
+        assertThat(CommandProcess.run("node", "init", "--data", data, "--set", "volumes=" + volume).code()).isZero();
         Files.move(volume, folder.resolve("unmounted"));
         Files.createDirectory(volume);
         assertRefused("no volume is at " + volume, (Object[]) options);
@@ -179,8 +179,8 @@ class ServeIT {
     void aVolumeOfAnotherNodeIsRefused() throws Exception {
         Path first = folder.resolve("first");
         Path second = folder.resolve("second");
-        CommandProcess.run("init", "--data", first);
-        CommandProcess.run("init", "--data", second);
+        CommandProcess.run("node", "init", "--data", first);
+        CommandProcess.run("node", "init", "--data", second);
 
         assertRefused("belongs to cluster", "--data", first, "--set", "volumes=" + second.resolve("volume"));
     }
@@ -189,7 +189,7 @@ class ServeIT {
     @Tag("faults") // unit tests cover the refusal
     void aNewerFormatIsRefused() throws Exception {
         Path data = folder.resolve("data");
-        CommandProcess.run("init", "--data", data);
+        CommandProcess.run("node", "init", "--data", data);
         Path identity = data.resolve("identity");
         Files.writeString(identity, Files.readString(identity).replaceFirst("format=\\d+", "format=99"));
 

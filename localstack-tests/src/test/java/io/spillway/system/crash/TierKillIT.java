@@ -40,7 +40,7 @@ class TierKillIT {
     @BeforeEach
     void targetAndPolicy() throws IOException {
         launch = ApplianceProcess.Launch.on(folder.resolve("data")).with("metachunk.size=1MiB",
-                "tier.release-grace=1s", "tier.garbage-grace=1s", "tier.longest-upload=5s",
+                "tier.release-grace=1s", "tier.garbage-grace=1s", "tier.max-upload-time=5s",
                 "tier.interval=1s");
         target = new FolderTarget("cold", Files.createDirectory(folder.resolve("target")));
         policy = PolicyRuns.everything(launch.data(), folder, target.name());

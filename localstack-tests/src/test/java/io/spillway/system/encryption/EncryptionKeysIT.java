@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Poll;
+import io.spillway.system.command.AdminApi;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.release.Release;
 import org.junit.jupiter.api.Tag;
@@ -38,7 +39,7 @@ class EncryptionKeysIT {
     @Tag("faults")
     void theySurviveTieringKeyRotationRestoreAndRecall(String targetEncryption) throws Exception {
         Path target = folder.resolve("target");
-        List<Object> restore = new ArrayList<>(List.of("restore", "--yes", "--from", "cold", "--type", "directory",
+        List<Object> restore = new ArrayList<>(List.of("backup", "restore", "--yes", "--from", "cold", "--type", "directory",
                 "--path", target, "--data", folder.resolve("new")));
         JsonNode recoveryKey;
         try (Site site = new Site(Site.on(folder.resolve("old"))).withBucket()) {
@@ -55,8 +56,8 @@ class EncryptionKeysIT {
             }
             assertThat(site.head("customer", CUSTOMER).storageClassAsString() != null).as("the local copy is released")
                     .isEqualTo(recoveryKey.isTextual());
-            site.ask("master-key", "renew");
-            Poll.awaitThat("a backup", Site.SOON, () -> site.run("backup", "--to", "cold").code() == 0);
+            site.ask("key", "master", "rotate");
+            Poll.awaitThat("a backup", Site.SOON, () -> site.run("backup", "create", "--to", "cold").code() == 0);
             site.assertAllReadable();
         }
         assertThat(Site.filesWithPlaintext(folder)).isEmpty();
@@ -68,7 +69,7 @@ class EncryptionKeysIT {
         assertThat(restored.out()).as(restored.err()).contains("restored from target cold");
         try (Site site = new Site(Site.on(folder.resolve("new")))) {
             site.assertAllReadable();
-            site.ask("recall", BUCKET, "--prefix=", "--yes", "--wait");
+            site.ask("object", "recall", BUCKET, "--prefix=", "--yes", "--wait");
             assertThat(site.head("customer", CUSTOMER).storageClassAsString()).isNull();
             site.assertAllReadable();
             site.ask("account", "shred", "default", "--yes");
@@ -97,8 +98,8 @@ class EncryptionKeysIT {
             b.ask("site", "promote", "--lost", "--yes");
             try (Site a = new Site(first)) {
                 Poll.awaitThat("divergent writes", Site.SOON,
-                        () -> b.run("site", "left-behind", "list").out().contains("s31100000"));
-                b.ask("site", "left-behind", "take", BUCKET, "--all");
+                        () -> b.run("site", "divergent", "list").out().contains("s31100000"));
+                b.ask("site", "divergent", "take", BUCKET, "--all");
                 b.assertAllReadable();
                 b.ask("site", "verify");
                 a.assertAllReadable();
@@ -187,18 +188,18 @@ class EncryptionKeysIT {
             assertThat(site.put("new", 1, PLAIN).serverSideEncryptionAsString()).isEqualTo("AES256");
             Poll.awaitThat("the job", Site.SOON,
                     () -> Stream.of("\"replaced\":2", "\"versioned\":1", "\"tiered\":1")
-                            .allMatch(site.run("jobs").out()::contains));
+                            .allMatch(new AdminApi(launch.data()).get("/v1/jobs").toString()::contains));
             assertThat(site.head("parts", PLAIN))
                     .hasToString(before.toBuilder().serverSideEncryption("AES256").build().toString());
             site.assertText("inline", 100, PLAIN);
             site.assertText("parts", 100_000, PLAIN);
-            assertThat(CommandProcess.within("jobs", "--data", launch.data()).out()).contains("versioned buckets: 1.",
-                    "server-side encryption: 1.");
+            assertThat(CommandProcess.within("job", "show", "encrypt", "--data", launch.data()).out())
+                    .contains("versioned buckets: 1", "server-side encryption: 1");
             assertThat(site.s3
                     .copyObject(copy -> copy.sourceBucket("versioned").sourceKey("stays").destinationBucket("versioned")
                             .destinationKey("stays").serverSideEncryption("AES256"))
                     .serverSideEncryptionAsString()).isEqualTo("AES256");
-            site.ask("recall", BUCKET + "/tiered", "--wait");
+            site.ask("object", "recall", BUCKET + "/tiered", "--wait");
         }
         try (Site site = new Site(launch.with("encryption.always=yes", "encryption.existing=yes"))) {
             Poll.awaitThat("the recalled object", Site.SOON,
@@ -242,14 +243,14 @@ class EncryptionKeysIT {
         try (Site site = new Site(Site.on(folder.resolve("old"))).withBucket()) {
             site.putAll();
             site.ask("target", "add", "plain", "--encryption", "off", "--type", "directory", "--path", plain);
-            site.ask("backup", "--to", "plain");
+            site.ask("backup", "create", "--to", "plain");
             site.ask("target", "add", "sealed", "--type", "directory", "--path", folder.resolve("sealed"),
                     "--encryption", "on");
             for (String target : List.of("sealed", "plain")) {
-                Poll.awaitThat("a backup", Site.SOON, () -> site.run("backup", "--to", target).code() == 0);
+                Poll.awaitThat("a backup", Site.SOON, () -> site.run("backup", "create", "--to", target).code() == 0);
             }
         }
-        assertThat(CommandProcess.within("restore", "--yes", "--from", "plain", "--type", "directory", "--path", plain,
+        assertThat(CommandProcess.within("backup", "restore", "--yes", "--from", "plain", "--type", "directory", "--path", plain,
                 "--master-key", folder.resolve("old/master.key"), "--data", folder.resolve("new")))
                 .matches(run -> run.code() == 1 && run.err().contains("--recovery-key"));
     }
@@ -261,9 +262,9 @@ class EncryptionKeysIT {
         try (Site site = Site.embedded(folder.resolve("old")).withBucket()) {
             Files.writeString(paper, site.ask("key", "recovery", "rotate", "--yes").get("recoveryKey").asText());
             site.ask("target", "add", "plain", "--encryption", "off", "--type", "directory", "--path", plain);
-            site.ask("backup", "--to", "plain");
+            site.ask("backup", "create", "--to", "plain");
         }
-        CommandProcess restored = CommandProcess.within("restore", "--yes", "--from", "plain", "--type", "directory",
+        CommandProcess restored = CommandProcess.within("backup", "restore", "--yes", "--from", "plain", "--type", "directory",
                 "--path", plain, "--recovery-key", paper, "--trust-plain-backups", "--data", folder.resolve("new"));
         assertThat(restored.out()).as(restored.err()).contains("restored from target plain");
 

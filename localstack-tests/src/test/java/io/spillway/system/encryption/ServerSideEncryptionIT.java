@@ -180,7 +180,7 @@ class ServerSideEncryptionIT {
 
     @Test
     void anExportWritesPlaintextAndReportsWhatNeedsACustomerKey(@TempDir Path exported) {
-        CommandProcess export = site.run("export", BUCKET, exported, "--wait");
+        CommandProcess export = site.run("bucket", "export", BUCKET, exported, "--wait");
         assertThat(export.out()).as(export.err()).containsIgnoringCase("unreadable");
         assertThat(exported.resolve("kms100")).hasBinaryContent(Site.text(100));
         assertThat(exported.resolve("customer100")).doesNotExist();

@@ -102,26 +102,26 @@ class VaultIT {
             assertWrapped(old, 1);
             Path share = Files.createDirectory(folder.resolve("share"));
             Files.write(share.resolve("imported"), Site.text(100));
-            site.ask("import", share, BUCKET, "--wait");
+            site.ask("bucket", "import", share, BUCKET, "--wait");
             site.put("secret", 300_000, S3);
             site.ask("target", "add", "cold", "--encryption", "off", "--type", "directory", "--path",
                     folder.resolve("cold"));
             site.uploadAll(folder);
             post("transit/keys/master/rotate", Map.of());
-            site.ask("master-key", "renew");
+            site.ask("key", "master", "rotate");
             post("transit/keys/master/config", Map.of("min_decryption_version", 2));
-            Poll.awaitThat("a backup", Site.SOON, () -> site.run("backup", "--to", "cold").code() == 0);
+            Poll.awaitThat("a backup", Site.SOON, () -> site.run("backup", "create", "--to", "cold").code() == 0);
         }
         Launch restored = Site.on(folder.resolve("new")).with(connection).with(WRAP);
         List<Object> restore = new ArrayList<>(
-                List.of("restore", "--yes", "--from", "cold", "--type", "directory", "--path", folder.resolve("cold"),
+                List.of("backup", "restore", "--yes", "--from", "cold", "--type", "directory", "--path", folder.resolve("cold"),
                         "--master-key", masterKey(old), "--data", restored.data()));
         assertThat(CommandProcess.within(restore.toArray()).err()).contains("encryption.vault.address");
         restore.addAll(List.of("--set", connection[0], "--set", connection[1]));
         assertThat(CommandProcess.within(restore.toArray())).matches(run -> run.code() == 0);
         try (Site site = new Site(restored).withKeyOf(old)) {
             post("sys/seal", Map.of());
-            assertThat(site.run("master-key", "renew").toString()).contains("Vault is sealed");
+            assertThat(site.run("key", "master", "rotate").toString()).contains("Vault is sealed");
             assertWrapped(restored, 2);
             site.assertText("secret", 300_000, S3);
         }
@@ -139,13 +139,13 @@ class VaultIT {
                     folder.resolve("cold"), "--encryption", "on").findPath("recoveryKey").asText());
             site.ask("key", "recovery", "check", "--recovery-key", paper);
             site.tierAll(folder);
-            Poll.awaitThat("a backup", Site.SOON, () -> site.run("backup", "--to", "cold").code() == 0);
+            Poll.awaitThat("a backup", Site.SOON, () -> site.run("backup", "create", "--to", "cold").code() == 0);
         }
         post("transit/keys/master/rotate", Map.of());
         post("transit/keys/master/config", Map.of("min_decryption_version", 2));
         Launch restored = Site.on(folder.resolve("new")).with(connection).with(WRAP);
         assertThat(CommandProcess
-                .within("restore", "--yes", "--from", "cold", "--type", "directory", "--path", folder.resolve("cold"),
+                .within("backup", "restore", "--yes", "--from", "cold", "--type", "directory", "--path", folder.resolve("cold"),
                         "--recovery-key", paper,
                         "--data", restored.data(), "--set", connection[0], "--set", connection[1], "--set", WRAP)
                 .toString()).contains("restored from target cold");
@@ -165,17 +165,17 @@ class VaultIT {
         try (Site site = new Site(local.with(connection).with(WRAP))) {
             assertThat(site.run("status").out()).containsIgnoringWhitespaces("spillway key master rotate");
             allow("datakey/plaintext");
-            assertThat(site.run("master-key", "renew").toString()).contains("cannot be unwrapped");
+            assertThat(site.run("key", "master", "rotate").toString()).contains("cannot be unwrapped");
             assertThat(masterKey(local)).hasSize(32);
             allow("datakey/plaintext", "decrypt");
-            assertThat(site.ask("master-key", "renew").path("vaultKey").asText()).isEqualTo("master");
+            assertThat(site.ask("key", "master", "rotate").path("vaultKey").asText()).isEqualTo("master");
             assertWrapped(local, 1);
             assertThat(accountKeyForTargets(local)).isNotEqualTo(wrappedForFormerKey);
             assertThat(site.run("status").out()).doesNotContain("master-key");
         }
         try (Site site = new Site(local.with(connection))) {
             assertThat(site.run("status").out()).contains("encryption.vault.master-key is unset");
-            site.ask("master-key", "renew");
+            site.ask("key", "master", "rotate");
             assertThat(masterKey(local)).hasSize(32);
         }
         try (Site site = new Site(local)) {
@@ -192,7 +192,7 @@ class VaultIT {
             Launch second = Site.on(folder.resolve("b"))
                     .with(connection[0], "encryption.vault.token-file=" + ownToken, WRAP,
                             "cluster.address=127.0.0.1:" + Nodes.freePorts())
-                    .joining(a.ask("cluster", "invite").get("token").asText());
+                    .joining(a.ask("node", "invite").get("token").asText());
             assertThatThrownBy(() -> new Site(second).close())
                     .hasMessageContaining("the master key cannot be unwrapped");
             a.put("secret", 100, S3);
@@ -200,10 +200,10 @@ class VaultIT {
             try (Site b = new Site(second)) {
                 post("transit/keys/master/rotate", Map.of());
                 Files.writeString(ownToken, "expired");
-                assertThat(a.run("master-key", "renew").toString()).contains("Vault");
+                assertThat(a.run("key", "master", "rotate").toString()).contains("Vault");
                 assertWrapped(second, 1);
                 Files.writeString(ownToken, Files.readString(token));
-                a.ask("master-key", "renew");
+                a.ask("key", "master", "rotate");
                 assertWrapped(first, 2);
                 assertThat(masterKey(second)).hasSameBinaryContentAs(masterKey(first));
                 b.assertText("secret", 100, S3);

@@ -47,14 +47,14 @@ class FunctionRecoveryIT {
             cli.done("site replicate --buckets *");
             Poll.awaitThat("the function at the standby", SOON,
                     () -> standby.run("function test f notes/a").out().contains("[redacted]"));
-            standby.refused("function remove f");
+            standby.refused("function delete f");
 
             nodes.node(leader).kill();
             Poll.awaitThat("a new leader", SOON, () -> cli.run("function test f notes/a").code() == 0);
             cli.done("function deploy --name f", CommandLine.example("hello"));
             Poll.awaitThat("the new version", SOON,
                     () -> standby.run("function test f").out().contains("hello, world"));
-            cli.done("function remove f");
+            cli.done("function delete f");
             Poll.awaitThat("the removal", SOON, () -> standby.done("function list").contains("no functions"));
         }
     }
@@ -67,13 +67,13 @@ class FunctionRecoveryIT {
             var cli = CommandLine.of(old);
             deploy(appliance, old, cli);
             cli.done("function deploy --name hi", CommandLine.example("hello"));
-            cli.done("master-key renew");
+            cli.done("key master rotate");
             cli.done("target add cold --encryption off --type directory --path", cold);
-            Poll.awaitThat("a backup", SOON, () -> cli.run("backup --to cold").code() == 0);
+            Poll.awaitThat("a backup", SOON, () -> cli.run("backup create --to cold").code() == 0);
         }
         Path data = folder.resolve("restored");
         var cli = CommandLine.of(data);
-        assertThat(cli.run("restore --yes --from cold --type directory --path", cold, "--master-key",
+        assertThat(cli.run("backup restore --yes --from cold --type directory --path", cold, "--master-key",
                 old.resolve("master.key")).code()).as("restored, with its inline object").isZero();
         try (var appliance = startDamaged(data, "current/f");
                 var bucket = new Bucket(appliance.s3(), ApplianceCredentials.of(data), "notes")) {

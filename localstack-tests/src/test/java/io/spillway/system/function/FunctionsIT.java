@@ -61,7 +61,7 @@ class FunctionsIT {
                         .isFalse();
             }
         }
-        cli.done("function remove f");
+        cli.done("function delete f");
         assertThat(cli.refused("function logs f")).contains("has no function f");
     }
 
@@ -112,7 +112,7 @@ class FunctionsIT {
                 .contains("quota of 30 KiB");
         assertThat(tenant.refused("function test hi")).contains("deferred", "run time");
 
-        cli.done("account remove lab --yes");
+        cli.done("account delete lab --yes");
         assertThat(cli.json("function list --account lab")).isEmpty();
     }
 }

@@ -25,7 +25,7 @@ class RequestFunctionsIT {
         }
         try (ApplianceProcess node = ApplianceProcess.start(ApplianceProcess.Launch.on(data))) {
             IdentityScripts.run("request_functions.py", node, data, "check");
-            assertThat(CommandProcess.within("search", "mail", "tag:kind=letter", "--data", data).out())
+            assertThat(CommandProcess.within("object", "search", "mail", "tag:kind=letter", "--data", data).out())
                     .contains("free", "out/a").doesNotContain("binary");
         }
     }

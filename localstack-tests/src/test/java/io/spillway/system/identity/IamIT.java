@@ -30,7 +30,7 @@ class IamIT {
         try (ApplianceProcess node = ApplianceProcess.start(ApplianceProcess.Launch.on(data))) {
             IdentityScripts.run("iam.py", node, data,
                     PythonTool.installed("aws_cli", "/clients/aws_cli.lock").python());
-            assertThat(CommandProcess.within("identity", "list", "--data", data).out())
+            assertThat(CommandProcess.within("account", "identity", "list", "--data", data).out())
                     .contains("arn:aws:iam::default:user/alice");
             assertThat(data.resolve("logs/audit.log")).content().contains("iam:CreateUser");
             IdentityScripts.run("leak.py", node, data);
@@ -67,20 +67,20 @@ class IamIT {
             IdentityScripts.run("iam.py", node, data,
                     PythonTool.installed("aws_cli", "/clients/aws_cli.lock").python());
             IdentityScripts.run("leak.py", node, data);
-            before = CommandProcess.within("identity", "list", "--data", data).out();
+            before = CommandProcess.within("account", "identity", "list", "--data", data).out();
             assertThat(CommandProcess
                     .within("target", "add", "cold", "--encryption", "off", "--type", "directory", "--path", cold,
                             "--data", data)
                     .code())
                     .isZero();
-            assertThat(CommandProcess.within("backup", "--to", "cold", "--data", data).code()).isZero();
+            assertThat(CommandProcess.within("backup", "create", "--to", "cold", "--data", data).code()).isZero();
         }
         Path restored = folder.resolve("restored");
-        assertThat(CommandProcess.within("restore", "--from", "cold", "--type", "directory", "--path", cold, "--yes",
+        assertThat(CommandProcess.within("backup", "restore", "--from", "cold", "--type", "directory", "--path", cold, "--yes",
                 "--master-key", data.resolve("master.key"), "--data", restored))
                 .matches(run -> run.code() == 0, "restored, with its inline object");
         try (ApplianceProcess node = ApplianceProcess.start(Launch.on(restored))) {
-            assertThat(CommandProcess.within("identity", "list", "--data", restored).out()).contains("user/alice")
+            assertThat(CommandProcess.within("account", "identity", "list", "--data", restored).out()).contains("user/alice")
                     .isEqualTo(before);
             revokeTheLeakedKey(node, restored);
         }
@@ -101,7 +101,7 @@ class IamIT {
                     .within("site", "add", "lyon", "--endpoint", lyon.s3(), "--invitation", invitation, "--data", data)
                     .code()).isZero();
             Poll.awaitThat("the user at the standby", Duration.ofMinutes(1),
-                    () -> CommandProcess.within("identity", "list", "--data", there).out()
+                    () -> CommandProcess.within("account", "identity", "list", "--data", there).out()
                             .contains("keyless:user/erin"));
             assertThat(CommandProcess.within("site", "status", "--data", data).out()).doesNotContain("IAM");
             assertThat(CommandProcess.within("site", "replicate", "--buckets", "by-*", "--data", data).code()).isZero();

@@ -268,7 +268,7 @@ class MountFaultsIT extends MountScenario {
 
     private static String refusal(Object... endpointAndOptions) throws Exception {
         List<Object> arguments = new ArrayList<>(
-                List.of("mount", BUCKET, Files.createDirectories(folder.resolve("unused")),
+                List.of("bucket", "mount", BUCKET, Files.createDirectories(folder.resolve("unused")),
                         "--credentials", data().resolve("credentials"), "--endpoint"));
         arguments.addAll(List.of(endpointAndOptions));
         CommandProcess command = CommandProcess.run(arguments.toArray());

@@ -39,7 +39,7 @@ public final class MountProcess implements AutoCloseable {
             Files.createDirectory(folder);
         }
         process = CommandProcess
-                .builder(Map.of(), "mount", source, folder, "--credentials", data.resolve("credentials"),
+                .builder(Map.of(), "bucket", "mount", source, folder, "--credentials", data.resolve("credentials"),
                         "--endpoint", Stream.of(endpoints).map(URI::toString).collect(Collectors.joining(",")),
                         "--cache", folder.getParent(),
                         "--cache-size", 16)

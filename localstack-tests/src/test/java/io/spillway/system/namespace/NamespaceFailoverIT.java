@@ -77,7 +77,7 @@ class NamespaceFailoverIT {
             assertThat(curl(a.admin() + "/health/primary")).endsWith("200");
             assertThat(curl(a.admin() + "/health/primary?namespace=lab")).endsWith("503");
             assertThat(lab.cli().refused("key create --account late")).contains("site b");
-            main.cli().done("master-key renew");
+            main.cli().done("key master rotate");
             assertThat(lab.cli().json("site drill").get("ready").asBoolean()).isTrue();
             assertThat(lab.cli().json("site fail-back --yes").get("equal").asBoolean()).isTrue();
             assertPrimary(lab, a, b, "back");
@@ -93,7 +93,7 @@ class NamespaceFailoverIT {
             awaitObject(main, b, "alone", "main");
             assertThat(lab.get(b, "alone")).isEqualTo("NoSuchKey");
             Poll.awaitThat("the divergent write", SOON,
-                    () -> labThere.run("site left-behind take photos alone").code() == 0);
+                    () -> labThere.run("site divergent take photos alone").code() == 0);
             awaitObject(lab, a, "alone", "lab");
             assertThat(main.cli().json("site status").get("epoch").asInt()).isOne();
 

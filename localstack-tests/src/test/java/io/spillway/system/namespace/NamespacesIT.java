@@ -96,7 +96,7 @@ class NamespacesIT {
                             .destinationKey("c")))
                     .hasMessageContaining("bucket does not exist");
         }
-        for (String list : List.of("key list", "account list", "usage")) {
+        for (String list : List.of("key list", "account list", "bucket usage")) {
             assertThat(main.cli().done(list)).contains("research").doesNotContain("lab~");
             assertThat(lab.cli().done(list)).contains("lab~research").doesNotContain("only-main", main.keyId());
         }
@@ -175,12 +175,12 @@ class NamespacesIT {
         main.cli().done("namespace create brief");
         CommandLine brief = Tenant.cli(folder.resolve("data"), "brief");
         brief.done("key create --account one");
-        assertThat(main.cli().refused("namespace remove brief")).contains("account one");
-        assertThat(main.cli().refused("account remove --yes brief~one")).contains("--namespace");
-        brief.done("account remove --yes one");
+        assertThat(main.cli().refused("namespace delete brief")).contains("account one");
+        assertThat(main.cli().refused("account delete --yes brief~one")).contains("--namespace");
+        brief.done("account delete --yes one");
         assertThat(main.cli().json("namespace create brief --region=").get("region").asText()).isEqualTo(main.region());
-        main.cli().done("namespace remove brief");
-        assertThat(main.cli().refused("namespace remove brief")).contains("no namespace");
+        main.cli().done("namespace delete brief");
+        assertThat(main.cli().refused("namespace delete brief")).contains("no namespace");
         assertThat(brief.refused("key create --account one")).contains("no namespace", "--namespace brief");
     }
 
@@ -198,7 +198,7 @@ class NamespacesIT {
         hook.start();
         try (S3Client s3 = lab.s3(node)) {
             for (Tenant tenant : List.of(lab, main)) {
-                tenant.cli().done("webhook add hook --inside --account *",
+                tenant.cli().done("webhook add hook --allow-private --account *",
                         "http://127.0.0.1:" + hook.getAddress().getPort() + "/" + tenant.region());
             }
             s3.putBucketNotificationConfiguration(put -> put.bucket(BUCKET)
@@ -209,7 +209,7 @@ class NamespacesIT {
                     CommandLine.example("tagger"));
             Path source = Files.createDirectory(folder.resolve("source"));
             Files.writeString(source.resolve("note"), "text");
-            lab.cli().done("import --yes --wait", source, "photos/new/");
+            lab.cli().done("bucket import --yes --wait", source, "photos/new/");
             Poll.awaitThat("an event and a tag", SOON, () -> !events.isEmpty()
                     && !s3.getObjectTagging(get -> get.bucket(BUCKET).key("new/note")).tagSet().isEmpty());
             assertThat(events.peek()).startsWith("/eu-lab-1").contains("\"awsRegion\":\"eu-lab-1\"",
@@ -244,7 +244,7 @@ class NamespacesIT {
             Poll.awaitThat("the transition", SOON,
                     () -> "STANDARD_IA"
                             .equals(s3.headObject(head -> head.bucket(BUCKET).key("old")).storageClassAsString()));
-            third.cli().done("recall photos/old --wait");
+            third.cli().done("object recall photos/old --wait");
             Poll.awaitThat("an access log", SOON,
                     () -> s3.listObjectsV2(list -> list.bucket(BUCKET).prefix("log/")).contents()
                             .stream().anyMatch(log -> third.get(node, log.key()).startsWith("third~research photos ")));
@@ -272,15 +272,16 @@ class NamespacesIT {
                         .isEqualTo("cold");
             }
             assertThat(tenant.cli().json("policy list")).hasSize(1);
-            List.of("target audit cold", "target probe cold", "explain photos/old", "policy pause archive",
+            List.of("target audit cold", "target probe cold", "object explain photos/old", "policy pause archive",
                     "policy show archive",
-                    "policy simulate " + policy, "insights", "status", "search photos old", "outlook")
+                    "policy simulate " + policy, "bucket insights", "status", "object search photos old",
+                    "policy outlook")
                     .forEach(tenant.cli()::done);
         }
         assertThat(main.cli().done("status")).contains("those of namespace default");
         assertThat(lab.cli().json("status").get("namespace").asText()).isEqualTo("lab");
         for (Tenant tenant : List.of(main, lab)) {
-            tenant.cli().done("backup --to cold");
+            tenant.cli().done("backup create --to cold");
         }
         try (Stream<Path> files = Files.walk(folder.resolve(lab.region()))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -290,7 +291,7 @@ class NamespacesIT {
         }
         for (Tenant tenant : List.of(main, lab)) {
             Path restored = folder.resolve("from-" + tenant.region());
-            CommandProcess restore = CommandLine.of(restored).run("restore --yes --type directory --from",
+            CommandProcess restore = CommandLine.of(restored).run("backup restore --yes --type directory --from",
                     tenant.equals(lab) ? "lab~cold" : "cold",
                     "--path", folder.resolve(tenant.region()), "--master-key", folder.resolve("data/master.key"));
             assertThat(restore.out()).as(restore.err()).contains("restored from target");

@@ -62,7 +62,7 @@ class PackageIT {
         install("dpkg", "-i", built.toString());
         assertThat(succeed("systemd-analyze", "verify", UNIT)).isEmpty();
         assertThat(succeed("stat", "-c", "%U %a", "/var/lib/spillway")).isEqualTo("spillway 700\n");
-        assertThat(succeed("spillway", "version")).startsWith("spillway ").contains("data format ");
+        assertThat(succeed("spillway", "node", "version")).startsWith("spillway ").contains("data format ");
         assertThat(machine.run("spillway", "demo").output()).contains("the demo comes with the sources");
         assertShipsReader("/usr/lib/spillway", "/usr/share/doc/spillway");
     }
@@ -126,7 +126,7 @@ class PackageIT {
         // The RPM database of a Debian machine knows none of the dependencies.
         install("rpm", "--install", "--nodeps", rpm);
         assertThat(succeed("stat", "-c", "%U %a", "/var/lib/spillway")).isEqualTo("spillway 700\n");
-        succeed("env", "SPILLWAY_JAVA_OPTS=-XX:AOTMode=on", "spillway", "version");
+        succeed("env", "SPILLWAY_JAVA_OPTS=-XX:AOTMode=on", "spillway", "node", "version");
         serve(bucket -> tier(bucket, ""));
 
         succeed("rpm", "--reinstall", "--nodeps", rpm);

@@ -349,7 +349,7 @@ class ControlsIT {
         details.locator("summary").click();
         details.evaluate("section => section.classList.add('before')");
 
-        cli.done("backup --to cold");
+        cli.done("backup create --to cold");
 
         assertThat(page.locator(".before")).hasCount(0);
         assertThat(details.locator(".facts")).isVisible();

@@ -67,14 +67,14 @@ class OverviewPagesIT {
             assertThat(requests).hasAttribute("data-step", "86400");
             assertThat(requests.locator("canvas")).isVisible();
             console.readable(Map.of("overview", "/"));
-            first = new ObjectMapper().readTree(spillway("stats", "--json")).at("/points/0");
+            first = new ObjectMapper().readTree(spillway("cluster", "stats", "--json")).at("/points/0");
             assertThat(first.has("writes")).isTrue();
             int _ = appliance.stop();
         }
         try (ApplianceProcess _ = ApplianceProcess.start(launch)) {
-            assertThat(new ObjectMapper().readTree(spillway("stats", "--json")).at("/points/0")).isEqualTo(first);
-            assertThat(spillway("stats", "--range", "year")).contains("REQ/S", "storage in targets");
-            assertThat(spillway("stats", "--range", "week")).contains("choose hour, day, month or year");
+            assertThat(new ObjectMapper().readTree(spillway("cluster", "stats", "--json")).at("/points/0")).isEqualTo(first);
+            assertThat(spillway("cluster", "stats", "--range", "year")).contains("REQ/S", "storage in targets");
+            assertThat(spillway("cluster", "stats", "--range", "week")).contains("choose hour, day, month or year");
         }
     }
 

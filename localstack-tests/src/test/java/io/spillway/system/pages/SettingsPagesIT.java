@@ -91,7 +91,7 @@ class SettingsPagesIT {
         console.errors().clear();
         page.check("#email [name=inside]");
         console.press("Save e-mail channel");
-        var renewal = CommandProcess.within("master-key", "renew", "--data", data);
+        var renewal = CommandProcess.within("key", "master", "rotate", "--data", data);
         assertThat(renewal.code()).as(renewal.err()).isZero();
         page.getByText("Test on-call").click();
         assertThat(page.locator("#answer > p").textContent()).contains("accepted a test message");

@@ -86,7 +86,7 @@ final class SampleTargets implements AutoCloseable {
         tier("mirrored", "[plain, mirror]", "mirrored");
         s3.renameObject(request -> request.bucket("plain").key("renamed").renameSource("/plain/packed"));
         Files.move(expected("plain", "packed"), expected("plain", "renamed"));
-        run("recall", "plain", "--prefix=recalled", "--yes", "--wait");
+        run("object", "recall", "plain", "--prefix=recalled", "--yes", "--wait");
         run("backup", "create", "--to", "mirror");
         for (String name : List.of("0", "1", "2")) {
             s3.deleteObject(request -> request.bucket("files").key("many/" + name));

@@ -25,14 +25,16 @@ class TargetReaderIT {
 
     @Test
     void readsWhatThisBuildWrote() throws Exception {
-        writeAndRead(EmbeddedAppliance::start, CommandProcess::within);
+        writeAndRead(launch -> EmbeddedAppliance.start(launch.with("tier.busy-rate-limit=1GiB")),
+                CommandProcess::within);
     }
 
     @Test
     @Tag("releases") // building that release takes minutes
     void readsWhatFormat25Wrote() throws Exception {
         Path jars = Release.FORMAT_25.lib();
-        writeAndRead(launch -> ApplianceProcess.start(launch.of(jars)), words -> CommandProcess.ofRelease(jars, words));
+        writeAndRead(launch -> ApplianceProcess.start(launch.with("tier.beside-clients=1GiB").of(jars)),
+                words -> CommandProcess.ofRelease(jars, words));
     }
 
     private interface Starter {
@@ -42,8 +44,7 @@ class TargetReaderIT {
     private void writeAndRead(Starter starter, SampleTargets.Commands commands) throws Exception {
         int swiftPort = FreePorts.reserve();
         Launch launch = Launch.on(folder.resolve("data")).with("s3.sse-c-over-http=true", "metachunk.size=1MiB",
-                "tier.release-grace=0s", "tier.interval=200ms", "tier.beside-clients=1GiB",
-                "swift.address=127.0.0.1:" + swiftPort);
+                "tier.release-grace=0s", "tier.interval=200ms", "swift.address=127.0.0.1:" + swiftPort);
         Path cloudData = folder.resolve("cloud");
         try (var cloud = EmbeddedAppliance.start(Launch.on(cloudData))) {
             try (var node = starter.start(launch); var sample = new SampleTargets(folder, node.s3(), commands)) {

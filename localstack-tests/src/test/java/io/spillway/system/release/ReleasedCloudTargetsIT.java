@@ -66,13 +66,13 @@ class ReleasedCloudTargetsIT {
         try (ApplianceProcess appliance = serve("data", PackagedAppliance.lib()); Bucket films = films(appliance)) {
             assertReadAndAudited("data", films);
         }
-        CommandProcess restored = CommandProcess.run(Stream.concat(Stream.of("restore", "--from", "cold", "--data",
+        CommandProcess restored = CommandProcess.run(Stream.concat(Stream.of("backup", "restore", "--from", "cold", "--data",
                 folder.resolve("restored"), "--master-key", folder.resolve("data/master.key"), "--yes"), place.stream())
                 .toArray());
         assertThat(restored.code()).as("%s", restored).isZero();
         try (ApplianceProcess appliance = serve("restored", PackagedAppliance.lib()); Bucket films = films(appliance)) {
             assertReadAndAudited("restored", films);
-            ask("restored", "recall", BUCKET + "/large", "--wait");
+            ask("restored", "object", "recall", BUCKET + "/large", "--wait");
             assertThat(films.read("large")).contains(LARGE);
         }
     }
@@ -105,9 +105,9 @@ class ReleasedCloudTargetsIT {
     private void assertReadAndAudited(String data, Bucket films) {
         assertThat(films.read("small")).contains(SMALL);
         assertThat(films.read("large")).contains(LARGE);
-        assertThat(ask(data, "explain", BUCKET + "/large")).contains("cold");
+        assertThat(ask(data, "object", "explain", BUCKET + "/large")).contains("cold");
         ask(data, "target", "audit", "cold");
-        assertThat(ask(data, "lost", "--json")).doesNotContain(BUCKET);
+        assertThat(ask(data, "object", "lost", "--json")).doesNotContain(BUCKET);
     }
 
     private ApplianceProcess serve(String data, Path lib) throws Exception {

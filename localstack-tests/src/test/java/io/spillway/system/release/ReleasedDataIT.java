@@ -68,7 +68,7 @@ class ReleasedDataIT {
         }
         if (release.format >= 24) {
             assertLevel24State(appliance, "data");
-            assertThat(ask("data", "admin-key", "list", "--token", Files.readString(folder.resolve("admin-key")))
+            assertThat(ask("data", "key", "admin", "list", "--token", Files.readString(folder.resolve("admin-key")))
                     .findValuesAsText("name")).contains("alice");
             try (S3Client lab = client(appliance, ReleaseProgram.LAB)) {
                 assertThat(StoredObjects.of(lab, ReleaseProgram.LAB)).isEqualTo(recorded(release, ReleaseProgram.LAB));
@@ -112,7 +112,7 @@ class ReleasedDataIT {
 
     /** The state that backups of level 24 hold too. */
     private void assertLevel24State(RunningAppliance appliance, String data) throws IOException {
-        assertThat(ask(data, "identity", "list").toString()).contains("keyless:user/erin");
+        assertThat(ask(data, "account", "identity", "list").toString()).contains("keyless:user/erin");
         assertThat(ask(data, "function", "test", "hello").toString()).contains("hello, world");
         assertThat(ask(data, "namespace", "list").toString()).contains(ReleaseProgram.LAB);
         assertThat(ask(data, "alert", "list").findValuesAsText("name")).contains("chat");
@@ -154,28 +154,28 @@ class ReleasedDataIT {
             assertThat(folder.resolve("data/identity")).content()
                     .contains("format=" + (release == Release.FORMAT_1 ? 24 : release.format));
 
-            JsonNode status = ask("data", "upgrade", "status");
+            JsonNode status = ask("data", "cluster", "upgrade", "status");
             assertThat(status.get("state").asText()).isEqualTo("READY");
             assertThat(status.hasNonNull("format1Files")).isEqualTo(release == Release.FORMAT_1);
-            assertThat(ask("data", "upgrade", "finish", "--yes").get("level").asInt())
+            assertThat(ask("data", "cluster", "upgrade", "finish", "--yes").get("level").asInt())
                     .isEqualTo(FormatLevel.NEWEST.number());
             assertThat(folder.resolve("data/directory.format-1")).doesNotExist();
             assertThat(folder.resolve("data/identity")).content().contains("format=" + FormatLevel.NEWEST.number());
             for (String target : ReleaseProgram.targets(release)) {
-                ask("data", "backup", "--to", target);
+                ask("data", "backup", "create", "--to", target);
             }
             appliance.kill();
         }
         try (ApplianceProcess appliance = serve("data"); S3Client s3 = client(appliance, "data")) {
             assertAllObjects(release, appliance);
-            assertThat(ask("data", "upgrade", "status").get("state").asText()).isEqualTo("FINISHED");
+            assertThat(ask("data", "cluster", "upgrade", "status").get("state").asText()).isEqualTo("FINISHED");
             completeTheOpenUpload(s3);
             if (release.format >= 25) {
                 assertHistoryRollsBack(s3, "data");
             }
             for (String target : ReleaseProgram.targets(release)) {
                 ask("data", "target", "audit", target);
-                ask("data", "recall", target + "/sliced", "--wait");
+                ask("data", "object", "recall", target + "/sliced", "--wait");
                 assertThat(s3.getObjectAsBytes(request -> request.bucket(target).key("sliced")).asByteArray())
                         .isEqualTo(ReleaseProgram.bytes(600_000, "sliced".hashCode()));
             }
@@ -185,7 +185,7 @@ class ReleasedDataIT {
             assertThat(
                     s3.getObjectAsBytes(request -> request.bucket(ReleaseProgram.PLAIN).key("chunked")).asByteArray())
                     .isEqualTo(ReleaseProgram.bytes(21_000, "chunked".hashCode()));
-            assertThat(ask("data", "explain", "plain/chunked").findValuesAsText("target")).contains("next");
+            assertThat(ask("data", "object", "explain", "plain/chunked").findValuesAsText("target")).contains("next");
             assertThat(ask("data", "status").get("alarms").toString()).doesNotContain("damaged", "altered", "missing");
         }
     }
@@ -205,7 +205,7 @@ class ReleasedDataIT {
     @MethodSource("targets")
     void itsBackupsRestoreWhatItsTargetHolds(Release release, String target) throws Exception {
         unpack(release);
-        List<Object> restore = new ArrayList<>(List.of("restore", "--from", target, "--type", "directory", "--path",
+        List<Object> restore = new ArrayList<>(List.of("backup", "restore", "--from", target, "--type", "directory", "--path",
                 folder.resolve(target), "--data", folder.resolve("restored"), "--master-key",
                 folder.resolve("data/master.key"), "--yes"));
         if (release != Release.FORMAT_1) {
@@ -256,16 +256,16 @@ class ReleasedDataIT {
     }
 
     @Test
-    void aPolicyOfFormat1ArrivesPausedAndStillRunsFromItsFile() throws Exception {
+    void aPolicyOfFormat1ArrivesPausedAndRunsOnceItIsResumed() throws Exception {
         unpack(Release.FORMAT_1);
         try (ApplianceProcess appliance = serve("data"); S3Client s3 = client(appliance, "data")) {
             assertThat(ask("data", "policy", "list").at("/0/state").asText()).isEqualTo("paused");
 
-            ask("data", "policy", "run", folder.resolve("plain.yaml").toString(), "--wait");
+            ask("data", "policy", "resume", "plain");
+            ask("data", "policy", "run", "plain", "--wait");
 
             assertThat(s3.headObject(request -> request.bucket(ReleaseProgram.PLAIN).key("recalled"))
                     .storageClassAsString()).isNotNull();
-            assertThat(ask("data", "policy", "list").at("/0/next").isNull()).isTrue();
         }
     }
 

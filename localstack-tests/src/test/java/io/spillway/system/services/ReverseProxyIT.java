@@ -86,7 +86,7 @@ final class ReverseProxyIT {
         cli = CommandLine.of(folder.resolve("first"));
         secondLaunch = Launch.on(folder.resolve("second")).atPort(FreePorts.reserve()).with(settings).with(
                 "cluster.address=127.0.0.1:" + FreePorts.reserve(), "admin.address=127.0.0.1:" + FreePorts.reserve());
-        second = EmbeddedAppliance.start(secondLaunch.joining(find("--join (\\S+)", cli.done("cluster invite"))));
+        second = EmbeddedAppliance.start(secondLaunch.joining(find("--join (\\S+)", cli.done("node invite"))));
         nginx = Nginx.start(folder, find("(?s)```nginx\n(.*?)```", manual)
                 .replace("127.0.0.1:9320", first.s3().getAuthority())
                 .replace("127.0.0.1:9321", first.admin().getAuthority() + "; server " + second.admin().getAuthority())
@@ -229,7 +229,7 @@ final class ReverseProxyIT {
                 });
         hook.start();
         try {
-            cli.done("alert add hook --inside", "http://" + PROXY + ":" + hook.getAddress().getPort());
+            cli.done("alert add hook --allow-private", "http://" + PROXY + ":" + hook.getAddress().getPort());
             cli.done("alert test hook");
             assertThat(received.getNow("")).contains(DASHBOARD);
         } finally {

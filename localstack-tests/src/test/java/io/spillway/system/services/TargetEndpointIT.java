@@ -95,14 +95,14 @@ final class TargetEndpointIT {
                 done(spillway("target", "add", "cold", "--type", "s3", "--compression", "off"));
 
                 assertThat(films.read("k")).contains(FILM);
-                done(spillway("backup", "--to", "far"));
+                done(spillway("backup", "create", "--to", "far"));
             }
             Path masterKey = data.resolve("master.key");
             data = folder.resolve("rehearsed");
-            done(at(second, "restore", "--from", "cold", "--master-key", masterKey, "--rehearse"));
+            done(at(second, "backup", "restore", "--from", "cold", "--master-key", masterKey, "--rehearse"));
 
             data = folder.resolve("restored");
-            CommandProcess restore = at(other.endpoint(), "restore", "--from", "far", "--yes", "--json");
+            CommandProcess restore = at(other.endpoint(), "backup", "restore", "--from", "far", "--yes", "--json");
             assertThat(restore.out()).contains("in target cold, which was neither read nor fenced", "--master-key");
             try (RunningAppliance appliance = serve(); Bucket films = films(appliance)) {
                 done(at(second, "target", "add", "cold", "--encryption", "off"));
@@ -118,7 +118,7 @@ final class TargetEndpointIT {
                 .start(ApplianceProcess.Launch.on(data).of(Release.FORMAT_24.lib()))) {
             done(at(first, "target", "add", "cold"));
             done(at(second, "target", "add", "twin"));
-            done(spillway("backup", "--to", "cold"));
+            done(spillway("backup", "create", "--to", "cold"));
             assertThat(appliance.stop()).isZero();
         }
         try (RunningAppliance _ = serve()) {

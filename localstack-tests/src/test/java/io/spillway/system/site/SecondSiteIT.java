@@ -115,7 +115,7 @@ class SecondSiteIT {
             a = ApplianceProcess.start(first);
             Poll.awaitThat("the object waits for a decision", SOON,
                     () -> isLeftBehind(second));
-            var taken = ask(second, "site", "left-behind", "take", BUCKET, "--all");
+            var taken = ask(second, "site", "divergent", "take", BUCKET, "--all");
             assertThat(taken.get("objects").asInt()).isOne();
             assertThat(taken.at("/kept/0/key").asText()).as("a delete is listed, and no failure").isEqualTo("after");
             try (Bucket there = bucket(b, first)) {
@@ -152,7 +152,7 @@ class SecondSiteIT {
                 assertThat(ask(first, "policy", "plan", policy).get("warnings").toString()).contains(sent);
                 ask(first, "policy", "apply", policy, "--yes");
                 assertThat(ask(first, "policy", "run", "keep").get("waitsFor").toString()).contains(sent);
-                assertThat(ask(first, "explain", BUCKET + "/small").toString()).contains(sent);
+                assertThat(ask(first, "object", "explain", BUCKET + "/small").toString()).contains(sent);
                 Poll.awaitThat("all is there", SOON, () -> has(there, "large") && has(there, "small"));
 
                 assertThat(refusal(first, "site", "replicate", "--buckets", "none")).as("a typo ends nothing unasked")
@@ -165,7 +165,7 @@ class SecondSiteIT {
                     run(first, "keep");
                     return here.keys().equals(List.of("later"));
                 });
-                assertThat(ask(first, "explain", BUCKET + "/later").toString())
+                assertThat(ask(first, "object", "explain", BUCKET + "/later").toString())
                         .contains("site b does not hold this version");
             }
             a.kill();
@@ -200,7 +200,7 @@ class SecondSiteIT {
 
     private static boolean isLeftBehind(Launch site) {
         try {
-            return !ask(site, "site", "left-behind", "list").isEmpty();
+            return !ask(site, "site", "divergent", "list").isEmpty();
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }

@@ -52,7 +52,7 @@ class SharedTargetIT {
     @Tag("journey")
     void theSecondSiteReadsTheTargetAndTakesItOverWhenTheFirstIsLost() throws Exception {
         String[] haste = {"metachunk.size=1MiB", "tier.release-grace=1s", "tier.garbage-grace=2s",
-                "tier.longest-upload=1s", "tier.interval=200ms"};
+                "tier.max-upload-time=1s", "tier.interval=200ms"};
         Launch first = Launch.on(folder.resolve("a")).with(haste);
         Launch second = Launch.on(folder.resolve("b")).with(haste).atPort(FreePorts.reserve());
         ApplianceProcess a = ApplianceProcess.start(first);

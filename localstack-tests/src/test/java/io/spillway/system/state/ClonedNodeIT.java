@@ -127,7 +127,7 @@ class ClonedNodeIT {
             clone.assertHolds("early", "own");
 
             clone.spillway.done("target detach --yes");
-            clone.spillway.done("object recall docs/early --yes --wait --limit 2m");
+            clone.spillway.done("object recall docs/early --yes --wait --timeout 2m");
             clone.spillway.done("target add own --encryption off --type directory --path", folder.resolve("own"));
             clone.spillway.done("backup create --to own");
             clone.bucket.delete("early");

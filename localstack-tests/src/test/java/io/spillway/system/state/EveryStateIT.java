@@ -41,8 +41,8 @@ class EveryStateIT extends SiteScenario {
         site.cli.done("policy pause resting");
         site.cli.done("policy pause s3-lifecycle --account partner");
         // The appliance's own S3 port refuses the deliveries.
-        site.cli.done("webhook add indexer --inside", site.node.s3());
-        site.cli.done("alert add chat --inside", site.node.s3());
+        site.cli.done("webhook add indexer --allow-private", site.node.s3());
+        site.cli.done("alert add chat --allow-private", site.node.s3());
     }
 
     /** A new kind of setting fails here until it has a check. */
@@ -81,7 +81,7 @@ class EveryStateIT extends SiteScenario {
         a.startPairing(b, "hot-*");
         a.cli.done("site replicate --end unreplicated --yes");
         a.sync();
-        a.cli.done("master-key renew");
+        a.cli.done("key master rotate");
         a.cli.done("policy run archive --wait");
         a.sync();
         a.cli.done("site drill");
@@ -90,7 +90,7 @@ class EveryStateIT extends SiteScenario {
 
         a.kill();
         b.await("site promote --lost --yes");
-        b.cli.done("master-key renew");
+        b.cli.done("key master rotate");
         assertConfigured(b);
         put(b.s3(), "hot-films", "new", FILM);
         b.cli.done("policy run archive --wait");
@@ -99,7 +99,7 @@ class EveryStateIT extends SiteScenario {
         assertThat(b.cli.json("object link list")).as("links, which the lost site may have revoked").isEmpty();
         b.cli.done("object link create hot-notes/a");
         b.cli.done("site remove --yes");
-        b.await("backup --to cold");
+        b.await("backup create --to cold");
         b.kill();
 
         var _ = restore("restored", "--master-key", b.data.resolve("master.key"));
@@ -114,13 +114,13 @@ class EveryStateIT extends SiteScenario {
         assertThat(restore("blind")).contains("functions", "admin keys", "webhooks", "alert channels");
         Site blind = start("blind");
         assertThatThrownBy(() -> get(blind.s3(), "hot-notes", "a")).isInstanceOf(S3Exception.class);
-        blind.cli.done("function remove mask");
+        blind.cli.done("function delete mask");
         assertThat(get(blind.s3(), "hot-notes", "a")).isEqualTo("anna@example.com");
     }
 
     private String restore(String name, Object... options) {
         CommandProcess restore = CommandLine.of(folder.resolve(name))
-                .run("restore --yes --from cold --type directory --path " + folder.resolve("cold"), options);
+                .run("backup restore --yes --from cold --type directory --path " + folder.resolve("cold"), options);
         assertThat(restore.code()).as(restore.err()).isIn(0, 4);
         return restore.out().replaceAll("\\s+", " ");
     }
@@ -133,7 +133,7 @@ class EveryStateIT extends SiteScenario {
         String revoked = leader.newAdminKey("bert");
         configure(leader);
         // An election can interrupt it on a slow machine, and the manual then says to repeat it.
-        leader.await("master-key renew");
+        leader.await("key master rotate");
         ApplianceProcess process = nodes.leadingProcess();
         Site other = new Site(nodes.data(1), nodes.running(1));
         assertThat(other.admits(revoked)).isTrue();
@@ -144,10 +144,10 @@ class EveryStateIT extends SiteScenario {
             assertThat(body).hasContent("[redacted]");
         }
         leader.cli.done("object link revoke " + link.get("id").asText());
-        leader.cli.done("admin-key delete bert");
+        leader.cli.done("key admin delete bert");
         process.kill();
 
-        other.await("admin-key list");
+        other.await("key admin list");
         assertThat(other.admits(revoked)).isFalse();
         assertConfigured(other);
         assertThatThrownBy(() -> shared.openStream().close()).hasMessageContaining("code: 403");

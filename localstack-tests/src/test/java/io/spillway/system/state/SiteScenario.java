@@ -81,7 +81,7 @@ abstract class SiteScenario {
         }
 
         String newAdminKey(String name) throws IOException {
-            return cli.json("admin-key create --role viewer " + name).get("token").asText();
+            return cli.json("key admin create --role viewer " + name).get("token").asText();
         }
 
         boolean admits(AwsCredentialsProvider key) {

@@ -38,21 +38,21 @@ class SiteSettingsIT extends SiteScenario {
         S3Client s3 = a.s3();
         for (String bucket : List.of("paused", "exempt", "undeleted", "held", "unsaved")) {
             s3.createBucket(request -> request.bucket(bucket));
-            a.cli.done("import --wait --yes", files, bucket);
+            a.cli.done("bucket import --wait --yes", files, bucket);
         }
         a.cli.done("target add cold --recovery-key " + SuppliedKey.FILE + " --type directory --path",
                 folder.resolve("cold"));
         a.apply("archive", "exempt", "tier: cold");
         a.cli.done("policy run archive --wait");
         a.pair(b, "*");
-        a.cli.done("recall exempt/old --stay forever --wait");
+        a.cli.done("object recall exempt/old --keep-local forever --wait");
         a.apply("legal", "held", "hold: {}", "protect: { history: 7d }");
         a.cli.done("policy pause s3-lifecycle");
         saved.forEach(bucket -> expire(s3, bucket));
         a.cli.done("policy pause s3-lifecycle:paused");
         assertThat(a.cli.run("policy resume s3-lifecycle").out()).contains("still paused: bucket paused");
         a.cli.done("policy run s3-lifecycle --wait");
-        a.cli.done("expired restore undeleted old");
+        a.cli.done("object expired restore undeleted old");
         a.sync();
         Instant beforeTheMistake = Instant.now();
         put(s3, "held", "old", "a mistake");
@@ -143,7 +143,7 @@ class SiteSettingsIT extends SiteScenario {
         put(a.s3(key), "files", "plain", "text");
         putEncrypted(a.s3(key), "at-a");
         a.cli.done("target add cold --type directory --encryption on --path", folder.resolve("cold"));
-        a.cli.done("backup --to cold");
+        a.cli.done("backup create --to cold");
         a.cli.done("site add b --buckets shared --endpoint", b.node.s3(), "--invitation",
                 b.cli.json("site invite").get("token").asText());
         a.cli.done("site replicate --end files");
@@ -171,7 +171,7 @@ class SiteSettingsIT extends SiteScenario {
         put(a.s3(), "files", "old", "text");
         a.cli.done("target add cold --type directory --encryption off --path", folder.resolve("cold"));
         a.pair(start("b"), "*");
-        a.cli.done("backup --to cold");
+        a.cli.done("backup create --to cold");
         a.node.close();
         CommandProcess restore = CommandLine.of(folder.resolve("restored"))
                 .run("backup restore --yes --from cold --type directory --path", folder.resolve("cold"));
@@ -194,7 +194,7 @@ class SiteSettingsIT extends SiteScenario {
         putEncrypted(a.s3(key), "secret");
         a.pair(b, "*");
         b.cli.done("target add own --type directory --path", folder.resolve("own"));
-        b.cli.done("backup --to own");
+        b.cli.done("backup create --to own");
         List<Path> wrapped;
         try (Stream<Path> files = Files.walk(folder.resolve("own"))) {
             wrapped = files.filter(file -> Files.isRegularFile(file) && file.toString().contains("/keys/")).toList();
@@ -221,7 +221,7 @@ class SiteSettingsIT extends SiteScenario {
         promoted.cli.done("site promote --lost --yes");
         putEncrypted(promoted.s3(key), "after");
         Site former = start("a");
-        former.cli.done("site move", promoted.node.s3());
+        former.cli.done("site set-endpoint", promoted.node.s3());
         promoted.sync();
 
         assertThatThrownBy(() -> get(promoted.s3(key), "files", "before")).hasMessageContaining("destroyed");

@@ -223,7 +223,7 @@ final class DataFaults {
     }
 
     private static void recallAmidLosses(Deployment on, ModelBucket bucket) throws Exception {
-        CommandProcess recall = on.primary.attempt(bucket.tenant.namespace, "recall --yes --wait --limit 20s --stay 0s",
+        CommandProcess recall = on.primary.attempt(bucket.tenant.namespace, "object recall --yes --wait --timeout 20s --keep-local 0s",
                 bucket.name, "--prefix", ModelBucket.COLD);
         on.note("the recall exits with " + recall.code());
         if (recall.code() == 0) {
@@ -248,7 +248,7 @@ final class DataFaults {
         ProtectionActions.awaitRecoveryPoint(on);
         try (var _ = on.fillTarget.orElseThrow().call()) {
             ClientActions.write(on);
-            assertThat(on.primary.attempt(Site.DEFAULT, "backup --to", target.name()).code())
+            assertThat(on.primary.attempt(Site.DEFAULT, "backup create --to", target.name()).code())
                     .as("the exit code of a backup to a full target").isNotZero();
             Claims.auditAndCheck(on);
         }

@@ -179,7 +179,7 @@ final class Deployment {
     Site newSite(Path lib) throws IOException {
         String redundant = has(Feature.ERASURE_CODING) ? "erasure(2+1)" : "copies(2)";
         return own(new Site(folder.resolve(newName("site")), lib, List.of("metachunk.size=1MiB",
-                "tier.release-grace=1s", "tier.garbage-grace=2s", "tier.interval=500ms", "tier.beside-clients=100MiB",
+                "tier.release-grace=1s", "tier.garbage-grace=2s", "tier.interval=500ms", "tier.busy-rate-limit=100MiB",
                 "storage-policies.drawn=" + (has(Feature.REDUNDANCY) ? redundant : "copies(1)"),
                 "storage-policy.default=drawn"), has(Feature.HIDDEN_FAULTS)));
     }
@@ -291,7 +291,7 @@ final class Deployment {
 
     void backUp(Target target) throws Exception {
         Instant begun = Instant.now();
-        primary.run(target.namespace(), "backup --to", target.name());
+        primary.run(target.namespace(), "backup create --to", target.name());
         if (target.namespace().equals(Site.DEFAULT)) {
             model.backedUp = begun;
             atPrimary().forEach(bucket -> bucket.backedUp = begun);

@@ -94,7 +94,7 @@ final class MachineFaults {
             copy.attempt(bucket.tenant.namespace, "bucket history purge --yes", bucket.name, "--before", Instant.now());
         }
         for (Deployment.Target target : on.targets) {
-            assertThat(copy.attempt(target.namespace(), "backup --to", target.name()).code())
+            assertThat(copy.attempt(target.namespace(), "backup create --to", target.name()).code())
                     .as("the exit code of an outdated copy's backup to %s", target.name()).isNotZero();
         }
         Unavailable.await("the copy's alarm", () -> copy.attempt(Site.DEFAULT, "status --json").out(),
@@ -155,9 +155,9 @@ final class MachineFaults {
 
         on.secondary().run(namespace, "site promote --lost --yes --accept unreplicated-buckets");
         Unavailable.await("the versions that the clone deleted",
-                () -> on.secondary().json(namespace, "site left-behind list", bucket.name).size(),
+                () -> on.secondary().json(namespace, "site divergent list", bucket.name).size(),
                 count -> count >= bucket.keys().size());
-        on.secondary().attempt(namespace, "site left-behind take --all", bucket.name);
+        on.secondary().attempt(namespace, "site divergent take --all", bucket.name);
         Thrasher.require(on.model.violations(on.secondary(), bucket, _ -> false));
         on.primary.close();
         SiteActions.promote(on, "site promote --lost --yes");

@@ -112,7 +112,7 @@ final class Model {
 
     private static List<JsonNode> unreadable(Site site, ModelBucket bucket) throws Exception {
         return Stream.concat(
-                site.json(Site.DEFAULT, "lost").valueStream()
+                site.json(Site.DEFAULT, "object lost").valueStream()
                         .filter(lost -> lost.get("bucket").asText().equals(bucket.toString())
                                 && !lost.path("history").asBoolean()),
                 site.json(bucket.tenant.namespace, "site status --late").path("buckets").valueStream()

@@ -186,7 +186,7 @@ final class ModelBucket {
                     Files.getLastModifiedTime(share.resolve(key)));
             deletes.append("<Object><Key>filler-").append(i).append("</Key></Object>");
         }
-        site.run(tenant.namespace, "import --yes --wait --limit 2m", share, name);
+        site.run(tenant.namespace, "bucket import --yes --wait --timeout 2m", share, name);
         if (fillers > 0) {
             tenant.client.change(site, "POST", "/" + name + "?delete",
                     ("<Delete>" + deletes + "</Delete>").getBytes(StandardCharsets.UTF_8), Map.of());

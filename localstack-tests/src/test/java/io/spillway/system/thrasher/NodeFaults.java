@@ -100,10 +100,10 @@ final class NodeFaults {
         on.note(on.folder.relativize(disk).toString());
         String id = OperatorActions.volume(on.primary, disk).get("volume").asText();
         Files.move(disk, on.folder.resolve(on.newName("lost-disk")));
-        on.primary.run(Site.DEFAULT, "services lost --yes", id);
+        on.primary.run(Site.DEFAULT, "volume abandon --yes", id);
         node.stop();
         Files.createDirectories(disk);
-        CommandProcess init = on.primary.offline("init", node.configuration());
+        CommandProcess init = on.primary.offline("node init", node.configuration());
         assertThat(init.code()).as("%s", init).isZero();
         on.primary.start();
         afterLoss(on);
@@ -116,7 +116,7 @@ final class NodeFaults {
         node.kill();
         Files.move(node.data, on.folder.resolve(on.newName("lost-node")));
         node.volumes.removeIf(volume -> !volume.startsWith(node.data));
-        node.join(on.primary.json(Site.DEFAULT, "cluster replace", id).get("token").asText());
+        node.join(on.primary.json(Site.DEFAULT, "node replace", id).get("token").asText());
         on.primary.awaitNodes();
         afterLoss(on);
     }

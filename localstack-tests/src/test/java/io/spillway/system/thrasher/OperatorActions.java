@@ -20,7 +20,7 @@ final class OperatorActions {
             new Action("back-up", 3, on -> on.backUp(on.any(on.targets))),
             new Action("save-from-expiry", 6, Feature.LIFECYCLE, OperatorActions::saveFromExpiry),
             new Action("rotate-recovery-key", 4, OperatorActions::rotateRecoveryKey),
-            new Action("rotate-master-key", 3, on -> on.any(on.sites()).run(Site.DEFAULT, "master-key renew")),
+            new Action("rotate-master-key", 3, on -> on.any(on.sites()).run(Site.DEFAULT, "key master rotate")),
             new Action("evacuate", 3, on -> on.plan.targets() > (on.has(Feature.MIRRORS) ? 2 : 1),
                     OperatorActions::evacuate),
             new Action("shred", 5,
@@ -51,7 +51,7 @@ final class OperatorActions {
 
     static void tier(Deployment on, ModelBucket bucket) throws Exception {
         on.note("tier " + bucket);
-        on.primary.run(bucket.tenant.namespace, "policy run --at +1h --wait --limit 2m", policyOf(bucket));
+        on.primary.run(bucket.tenant.namespace, "policy run --at +1h --wait --timeout 2m", policyOf(bucket));
         Successes.requireTiered(on, bucket);
         bucket.keys().stream().filter(key -> key.startsWith(ModelBucket.COLD))
                 .forEach(key -> bucket.objects.get(key).tiered = true);
@@ -63,7 +63,7 @@ final class OperatorActions {
         if (hasJobCommand(on)) {
             bucket.facts().forEach(fact -> fact.tiered = false);
             disturb(on, bucket.tenant.namespace, on.primary
-                    .json(bucket.tenant.namespace, "recall --yes --stay 0s", bucket.name, "--prefix", ModelBucket.COLD)
+                    .json(bucket.tenant.namespace, "object recall --yes --keep-local 0s", bucket.name, "--prefix", ModelBucket.COLD)
                     .get("recall").asText());
         }
         recall(on, bucket);
@@ -88,7 +88,7 @@ final class OperatorActions {
     static void recall(Deployment on, ModelBucket bucket) throws Exception {
         bucket.facts().forEach(fact -> fact.tiered = false);
         // The objects stay until a later step tiers them as of the next hour.
-        on.primary.run(bucket.tenant.namespace, "recall --yes --wait --limit 2m --stay 1m", bucket.name, "--prefix",
+        on.primary.run(bucket.tenant.namespace, "object recall --yes --wait --timeout 2m --keep-local 1m", bucket.name, "--prefix",
                 ModelBucket.COLD);
         Successes.requireRecalled(on, bucket);
     }
@@ -107,7 +107,7 @@ final class OperatorActions {
         if (way.equals("held")) {
             on.applyPolicy(on.primary, tenant, bucket.name, bucket.name, "hold: {}");
         } else if (way.equals("recalled")) {
-            on.primary.run(tenant.namespace, "recall --yes --wait --stay forever", bucket.name + "/" + key);
+            on.primary.run(tenant.namespace, "object recall --yes --wait --keep-local forever", bucket.name + "/" + key);
         }
         expireAll(on, bucket);
         runLifecycle(on);
@@ -116,7 +116,7 @@ final class OperatorActions {
                 runLifecycle(on);
                 return bucket.objects.get(key).probe.read(on.primary);
             }, Fact.ABSENT::equals);
-            on.primary.run(tenant.namespace, "expired restore", bucket.name, key);
+            on.primary.run(tenant.namespace, "object expired restore", bucket.name, key);
         }
         // Otherwise a recovery point could rightly fall between the rule and the protection.
         on.secure();
@@ -137,8 +137,8 @@ final class OperatorActions {
 
     static void rotateRecoveryKey(Deployment on) throws Exception {
         Files.writeString(on.recoveryKey,
-                on.primary.json(Site.DEFAULT, "recovery renew --yes").get("recoveryKey").asText());
-        on.primary.run(Site.DEFAULT, "recovery check --recovery-key", on.recoveryKey);
+                on.primary.json(Site.DEFAULT, "key recovery rotate --yes").get("recoveryKey").asText());
+        on.primary.run(Site.DEFAULT, "key recovery check --recovery-key", on.recoveryKey);
         // The operator keeps the old key until the recovery point has passed the rotation.
         on.synchronise();
     }
@@ -154,7 +154,7 @@ final class OperatorActions {
             disturb(on, Site.DEFAULT, "evacuation:" + ends.getFirst());
         }
         if (on.model.shredded.isEmpty()) {
-            on.primary.run(Site.DEFAULT, "target evacuate --yes --wait --limit 2m", ends.getFirst(), "--to",
+            on.primary.run(Site.DEFAULT, "target evacuate --yes --wait --timeout 2m", ends.getFirst(), "--to",
                     ends.getLast());
             Successes.requireEvacuated(on, ends.getFirst());
         } else {
@@ -163,7 +163,8 @@ final class OperatorActions {
                             ends.getLast()),
                     OperatorActions::hasMovedAllReadableObjects);
         }
-        on.primary.run(Site.DEFAULT, "target evacuate --stop", ends.getFirst());
+        // Format 24 has no "job cancel".
+        Unavailable.retry(() -> on.primary.request("DELETE", "/v1/evacuations/" + ends.getFirst()));
     }
 
     /** Shredded objects stay in the target, so the evacuation's own wait would last until its timeout. */
@@ -217,7 +218,7 @@ final class OperatorActions {
     }
 
     static JsonNode volume(Site site, Path folder) throws Exception {
-        return Unavailable.retry(() -> site.json(Site.DEFAULT, "services").get("volumes").valueStream()
+        return Unavailable.retry(() -> site.json(Site.DEFAULT, "volume list").valueStream()
                 .filter(volume -> volume.get("folder").asText().equals(folder.toString())).findFirst()
                 .orElseThrow(() -> new Unavailable("no volume is listed at " + folder)));
     }
@@ -226,11 +227,11 @@ final class OperatorActions {
         Path folder = on.any(on.any(on.primary.nodes).volumes);
         on.note(on.folder.relativize(folder).toString());
         String id = volume(on.primary, folder).get("volume").asText();
-        on.primary.run(Site.DEFAULT, hasJobCommand(on) ? "volume drain --wait --timeout 2m" : "services drain", id);
+        on.primary.run(Site.DEFAULT, hasJobCommand(on) ? "volume drain --wait --timeout 2m" : "volume drain", id);
         Successes.requireDrained(on, id);
         Unavailable.await("an empty volume", () -> volume(on.primary, folder),
                 volume -> volume.path("copies").asLong(-1) == 0);
-        on.primary.run(Site.DEFAULT, "services unlock", id);
+        on.primary.run(Site.DEFAULT, "volume unlock", id);
     }
 
     private static void join(Deployment on) throws Exception {
@@ -247,7 +248,7 @@ final class OperatorActions {
                 site.start();
                 ClientActions.write(on);
             }
-            site.run(Site.DEFAULT, "upgrade finish --yes");
+            site.run(Site.DEFAULT, "cluster upgrade finish --yes");
         }
         if (on.build.equals(PackagedAppliance.lib().toAbsolutePath())) {
             // Without this upgrade step, an evacuation into a folder would be refused for protected buckets.

@@ -114,7 +114,7 @@ final class PolicyActions {
     }
 
     private static void run(Deployment on, ModelBucket bucket) throws Exception {
-        on.primary.run(bucket.tenant.namespace, "policy run --wait --limit 2m", bucket.name);
+        on.primary.run(bucket.tenant.namespace, "policy run --wait --timeout 2m", bucket.name);
     }
 
     private static boolean isTiered(Deployment on, ModelBucket bucket, String key) throws Exception {

@@ -130,14 +130,14 @@ final class Restores {
 
     /** Returns the receipt that freeing a share needs for this target. */
     static String rehearse(Deployment on, Deployment.Target from) throws Exception {
-        return run(on, "restore --rehearse", List.of("--data", Files.createTempDirectory(on.folder, "rehearsal-")),
+        return run(on, "backup restore --rehearse", List.of("--data", Files.createTempDirectory(on.folder, "rehearsal-")),
                 Survivors.MASTER_KEY, from).json().path("receipt").asText();
     }
 
     /** Makes a read-only restore, and returns its data directory. */
     static Path readOnly(Deployment on) throws Exception {
         Path data = Files.createTempDirectory(on.folder, "view-");
-        run(on, "restore --read-only", List.of("--data", data), Survivors.MASTER_KEY);
+        run(on, "backup restore --read-only", List.of("--data", data), Survivors.MASTER_KEY);
         return data;
     }
 
@@ -162,7 +162,7 @@ final class Restores {
                     bucket -> bucket.facts().filter(fact -> !fact.changedSince(bucket.backedUp))
                             .forEach(onVolumes::add));
         }
-        Report report = run(on, "restore --yes", node.configuration(), survivors);
+        Report report = run(on, "backup restore --yes", node.configuration(), survivors);
         on.note(report.json().toString());
         List<ModelBucket> withoutBackup = on.atPrimary()
                 .filter(bucket -> report.of(bucket).isEmpty() && report.names(bucket.name)).toList();
@@ -173,7 +173,7 @@ final class Restores {
         on.pairing = Optional.empty();
         resume(on, survivors);
         for (ModelBucket bucket : withoutBackup) {
-            restored.run(bucket.tenant.namespace, "salvage --discard --force --yes", bucket.name);
+            restored.run(bucket.tenant.namespace, "bucket salvage --discard --force --yes", bucket.name);
         }
         if (survivors == Survivors.NOTHING) {
             Thrasher.require(on.model.openAccesses(restored));
@@ -243,7 +243,7 @@ final class Restores {
         try (lost) {
             lost.start();
             for (Deployment.Target target : on.targets) {
-                if (lost.attempt(target.namespace(), "backup --to", target.name()).code() == 0) {
+                if (lost.attempt(target.namespace(), "backup create --to", target.name()).code() == 0) {
                     found.add("the lost node still writes to target %s of %s".formatted(target.name(),
                             target.namespace()));
                 }

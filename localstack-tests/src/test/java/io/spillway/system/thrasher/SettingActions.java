@@ -114,7 +114,7 @@ final class SettingActions {
 
     private static void adminKey(Deployment on) throws Exception {
         String name = on.newName("admin");
-        String token = on.primary.json(Site.DEFAULT, "admin-key create --role viewer", name).get("token").asText();
+        String token = on.primary.json(Site.DEFAULT, "key admin create --role viewer", name).get("token").asText();
         add(on, "admin key " + name, on.tenants.getFirst(), Fact.PRESENT,
                 site -> admitted(Client.send(HttpRequest.newBuilder(site.next().process.admin().resolve("/v1/targets"))
                         .header("Authorization", "Bearer " + token)))).secretKind = Optional.of("admin key");
@@ -160,7 +160,7 @@ final class SettingActions {
 
     private static void endpoint(Deployment on, String kind) throws Exception {
         String name = on.newName(kind);
-        on.primary.run(Site.DEFAULT, kind + " add --inside", name, on.deadEnd() + "/" + name);
+        on.primary.run(Site.DEFAULT, kind + " add --allow-private", name, on.deadEnd() + "/" + name);
         add(on, name, on.tenants.getFirst(), Fact.PRESENT,
                 site -> listed(site.json(Site.DEFAULT, kind + " list"), name)).secretKind = Optional.of(kind);
     }
@@ -196,7 +196,7 @@ final class SettingActions {
                 return;
             }
             if (bucket.existence.probe.read(on.primary).equals(Fact.ABSENT)) {
-                on.primary.run(tenant.namespace, "function remove", name, "--account", tenant.account);
+                on.primary.run(tenant.namespace, "function delete", name, "--account", tenant.account);
                 function.acknowledge(Fact.ABSENT);
             } else {
                 deploy.run(on);

@@ -82,7 +82,7 @@ final class ShareActions {
         String id = ask("bucket offload --yes --rate 4MB --account", tenant.account, share.root, location())
                 .get("transfer").asText();
         int bytes = on.random.nextInt(7_000_000);
-        Unavailable.await("the offload", () -> ask("transfers show", id),
+        Unavailable.await("the offload", () -> on.primary.request("GET", "/v1/transfers/" + id),
                 job -> job.at("/progress/done/bytes").asLong() > bytes);
         disturb(Stage.OFFLOAD);
         awaitTransfer(id, 0);
@@ -170,7 +170,7 @@ final class ShareActions {
 
     private void awaitTransfer(String id, int exitCode) throws Exception {
         CommandProcess ended = Unavailable.await("transfer " + id,
-                () -> on.primary.attempt(Site.DEFAULT, "transfers show --wait", id),
+                () -> on.primary.attempt(Site.DEFAULT, "job wait", id),
                 command -> command.code() == 0 || command.code() == 4);
         assertThat(ended.code()).as("%s", ended).isEqualTo(exitCode);
     }

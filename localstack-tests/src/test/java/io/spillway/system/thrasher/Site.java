@@ -27,6 +27,7 @@ import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.PackagedAppliance;
 import io.spillway.system.cluster.Nodes;
+import io.spillway.system.command.AdminApi;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.function.CommandLine;
 
@@ -66,13 +67,16 @@ final class Site implements AutoCloseable {
         }
 
         private Launch launch() {
-            return plainLaunch().of(lib).withJvmOptions(JVM);
+            List<String> understood = isBuildBefore(26)
+                    ? settings.stream().map(line -> line.replace("busy-rate-limit", "beside-clients")).toList()
+                    : settings;
+            return plainLaunch(understood).of(lib).withJvmOptions(JVM);
         }
 
         /** Runs some steps while this node is replaced by one in the tests' JVM whose clock is wrong. */
         void withClockOffset(Duration offset, Callable<?> steps) throws Exception {
             stop();
-            try (var node = EmbeddedAppliance.start(plainLaunch(), Clock.offset(Clock.systemUTC(), offset))) {
+            try (var node = EmbeddedAppliance.start(plainLaunch(settings), Clock.offset(Clock.systemUTC(), offset))) {
                 s3 = node.s3();
                 serving = true;
                 steps.call();
@@ -80,8 +84,8 @@ final class Site implements AutoCloseable {
             start();
         }
 
-        private Launch plainLaunch() {
-            Launch plain = Launch.on(data).with(settings.toArray(String[]::new));
+        private Launch plainLaunch(List<String> assignments) {
+            Launch plain = Launch.on(data).with(assignments.toArray(String[]::new));
             return (servesSwift ? plain.with("swift.address=" + swift) : plain).with(
                     "cluster.address=" + address,
                     "volumes=" + volumes.stream().map(Path::toString).collect(Collectors.joining(",")));
@@ -142,7 +146,7 @@ final class Site implements AutoCloseable {
 
     void growTo(int count) throws Exception {
         while (nodes.size() < count) {
-            String invitation = nodes.isEmpty() ? "" : json(DEFAULT, "cluster invite").get("token").asText();
+            String invitation = nodes.isEmpty() ? "" : json(DEFAULT, "node invite").get("token").asText();
             newNode().join(invitation);
         }
     }
@@ -199,16 +203,32 @@ final class Site implements AutoCloseable {
                     assertThat(command.code()).as(command.err()).isNotEqualTo(2);
                     // With 4, these two still answer in full: something is lost, or a bucket is at risk.
                     return command.code() == 0
-                            || command.code() == 4 && List.of("lost", "bucket protection").contains(words);
+                            || command.code() == 4 && List.of("object lost", "bucket protection").contains(words);
                 }).out();
     }
 
     int formatLevel() throws Exception {
-        return json(DEFAULT, "upgrade status").get("level").asInt();
+        return json(DEFAULT, "cluster upgrade status").get("level").asInt();
     }
 
     JsonNode json(String namespace, String words, Object... more) throws Exception {
         return JSON.readTree(run(namespace, words, Stream.concat(Stream.of(more), Stream.of("--json")).toArray()));
+    }
+
+    /** Sends one request without a body to the REST API. */
+    JsonNode request(String method, String route) throws Unavailable {
+        var api = new AdminApi(next().data);
+        try {
+            return api.send(method, route);
+        } catch (IOException e) {
+            throw new Unavailable(e.toString());
+        }
+    }
+
+    /** Returns whether the build under test is a release of an earlier format. */
+    private static boolean isBuildBefore(int format) {
+        String build = System.getProperty("thrasher.build", "");
+        return build.startsWith("FORMAT_") && Integer.parseInt(build.substring("FORMAT_".length())) < format;
     }
 
     /** Runs a command that opens a data directory. Only another build needs a process for that. */
@@ -218,7 +238,8 @@ final class Site implements AutoCloseable {
         }
         List<String> command = PackagedAppliance.command(lib, PackagedAppliance.Cache.STARTUP,
                 List.of(JVM));
-        command.addAll(List.of(words.split(" ", -1)));
+        // Up to format 24, these commands have no noun.
+        command.addAll(List.of((isBuildBefore(25) ? words.replaceFirst("^(backup|node) ", "") : words).split(" ", -1)));
         options.forEach(option -> command.add(option.toString()));
         Path out = folder.resolve("command.out");
         Path err = folder.resolve("command.err");

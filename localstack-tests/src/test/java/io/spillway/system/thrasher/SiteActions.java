@@ -219,10 +219,10 @@ final class SiteActions {
         for (ModelBucket bucket : partial) {
             // After a failback, nothing is taken unless it is named.
             String namespace = bucket.tenant.namespace;
-            on.primary.attempt(namespace, "site left-behind take --settings", bucket.name);
-            for (String key : on.primary.json(namespace, "site left-behind list", bucket.name)
+            on.primary.attempt(namespace, "site divergent take --settings", bucket.name);
+            for (String key : on.primary.json(namespace, "site divergent list", bucket.name)
                     .findValuesAsText("key")) {
-                on.primary.attempt(namespace, "site left-behind take", bucket.name, key);
+                on.primary.attempt(namespace, "site divergent take", bucket.name, key);
             }
             takeLeftBehind(on, bucket);
             Unavailable.await("the initial sync of " + bucket, () -> !isPartial(on, bucket), whole -> whole);
@@ -237,20 +237,20 @@ final class SiteActions {
 
     private static void takeLeftBehind(Deployment on, ModelBucket bucket) throws Exception {
         String namespace = bucket.tenant.namespace;
-        if (on.primary.json(namespace, "site left-behind list", bucket.name).isEmpty()) {
+        if (on.primary.json(namespace, "site divergent list", bucket.name).isEmpty()) {
             return;
         }
-        CommandProcess taken = on.primary.attempt(namespace, "site left-behind take --all", bucket.name);
+        CommandProcess taken = on.primary.attempt(namespace, "site divergent take --all", bucket.name);
         on.note(bucket + ": " + (taken.out() + taken.err()).strip());
         if (on.protects() && (taken.out() + taken.err()).contains("--settings")) {
             // The start of protection at the promoted site counts as a change of the bucket's settings.
-            on.primary.attempt(namespace, "site left-behind take --settings", bucket.name);
-            on.primary.attempt(namespace, "site left-behind take --all", bucket.name);
+            on.primary.attempt(namespace, "site divergent take --settings", bucket.name);
+            on.primary.attempt(namespace, "site divergent take --all", bucket.name);
         }
-        on.primary.attempt(namespace, "site left-behind drop --all --yes", bucket.name);
+        on.primary.attempt(namespace, "site divergent drop --all --yes", bucket.name);
         // Superseded versions with a lock cannot be dropped.
-        for (JsonNode left : on.primary.json(namespace, "site left-behind list", bucket.name)) {
-            on.primary.attempt(namespace, "site left-behind take", bucket.name, left.get("key").asText(),
+        for (JsonNode left : on.primary.json(namespace, "site divergent list", bucket.name)) {
+            on.primary.attempt(namespace, "site divergent take", bucket.name, left.get("key").asText(),
                     "--version-id",
                     left.get("version").asText(), "--as", "taken/" + left.get("version").asText());
         }

@@ -135,8 +135,8 @@ class AzureTargetIT extends TierScenario {
                 azurite.place(deep, folder.resolve("cloud-credentials")).stream()).toArray()));
         done(spillway("target", "add", "other", "--type", "s3", "--bucket", ModelledService.BUCKET, "--endpoint",
                 s3.endpoint(), "--credentials", folder.resolve("s3-credentials")));
-        done(spillway("policy", "remove", "archive", "--yes"));
-        done(spillway("policy", "remove", "safe", "--yes"));
+        done(spillway("policy", "delete", "archive", "--yes"));
+        done(spillway("policy", "delete", "safe", "--yes"));
         done(spillway("target", "evacuate", "cold", "--to", "deep", "--yes", "--wait"));
         assertThat(azurite.names(deep)).filteredOn(name -> name.endsWith(".pack")).hasSizeGreaterThanOrEqualTo(2);
         // Drops the copies in S3.
@@ -154,7 +154,7 @@ class AzureTargetIT extends TierScenario {
         range("film.mov", objects.get("film.mov"), FILM / 2, FILM / 2 + 100);
         assertThat(azurite.names(deep + ".rehydrated/")).hasSize(1);
 
-        done(spillway("recall", BUCKET, "--prefix", "", "--yes", "--wait"));
+        done(spillway("object", "recall", BUCKET, "--prefix", "", "--yes", "--wait"));
         objects.keySet().forEach(key -> assertThat(head(key).storageClass()).isNull());
         everythingReads();
     }

@@ -209,7 +209,7 @@ class B2TierIT extends TierContract {
         B2FileVersion pack = buckets.versions(bucket).stream()
                 .filter(file -> file.isUpload() && file.getFileName().endsWith(".pack")).findFirst().orElseThrow();
         buckets.client().deleteFileVersion(pack.getFileName(), pack.getFileId());
-        done(spillway("cache", "clear"));
+        done(spillway("target", "cache", "clear"));
         assertThatExceptionOfType(S3Exception.class).isThrownBy(() -> get("film.mov"))
                 .satisfies(failure -> assertThat(failure.statusCode()).isGreaterThanOrEqualTo(500));
         assertThat(head("film.mov").contentLength()).isEqualTo(MIB);

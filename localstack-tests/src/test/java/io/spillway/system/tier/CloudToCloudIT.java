@@ -132,7 +132,7 @@ class CloudToCloudIT extends TierScenario {
         everythingIsIn("deep");
         assertThat(packsInB2()).isPositive();
 
-        done(spillway("policy", "remove", "archive", "--yes"));
+        done(spillway("policy", "delete", "archive", "--yes"));
         AtomicBoolean isEvacuated = new AtomicBoolean();
         CompletableFuture<Void> reader = CompletableFuture.runAsync(() -> {
             while (!isEvacuated.get()) {

@@ -57,23 +57,23 @@ class ExpiryIT extends TierScenario {
         assertThat(keys()).hasSize(EXPORTS - 10 + 1);
         assertThat(spillway("status").out().replaceAll("\\s+", " "))
                 .contains("spillway object expired allow " + BUCKET);
-        CommandProcess allowed = spillway("expired", "allow", BUCKET);
+        CommandProcess allowed = spillway("object", "expired", "allow", BUCKET);
         done(allowed);
         assertThat(allowed.out()).contains("allowed until");
         done(spillway("policy", "run", "tidy"));
         assertThat(keys()).containsExactly("keep/a");
 
         killAndServe();
-        assertThat(spillway("expired", "list", BUCKET).out()).contains("restorable: 12", "exports/03 (");
+        assertThat(spillway("object", "expired", "list", BUCKET).out()).contains("restorable: 12", "exports/03 (");
         put("exports/03", export(99));
-        CommandProcess back = spillway("expired", "restore", BUCKET, "--all");
+        CommandProcess back = spillway("object", "expired", "restore", BUCKET, "--all");
         assertThat(back.code()).isEqualTo(4);
         assertThat(back.out()).contains("restored: 11", "a newer object has the key: exports/03");
 
         assertThat(keys()).hasSize(EXPORTS + 1);
         assertThat(get("exports/03")).isEqualTo(export(99));
         assertThat(get("exports/11")).isEqualTo(export(11));
-        assertThat(spillway("expired", "restore", BUCKET).err()).contains("select the objects");
+        assertThat(spillway("object", "expired", "restore", BUCKET).err()).contains("select the objects");
     }
 
     @Test
@@ -87,13 +87,13 @@ class ExpiryIT extends TierScenario {
         var versions = client.listObjectVersions(list -> list.bucket(BUCKET)).versions();
         apply("{ name: old books, when: 'object.versions > 2', then: { expire: {} } }");
 
-        assertThat(spillway("explain", BUCKET + "/book.md", "--version-id", versions.get(2).versionId()).out())
+        assertThat(spillway("object", "explain", BUCKET + "/book.md", "--version-id", versions.get(2).versionId()).out())
                 .contains("object.versions > 2 (it is 3)", "expire by rule \"old books\"");
         done(spillway("policy", "run", "tidy"));
 
         assertThat(client.listObjectVersions(list -> list.bucket(BUCKET)).versions()).hasSize(2);
         assertThat(get("book.md")).isEqualTo(export(4));
-        done(spillway("expired", "restore", BUCKET, "book.md"));
+        done(spillway("object", "expired", "restore", BUCKET, "book.md"));
         assertThat(client.listObjectVersions(list -> list.bucket(BUCKET)).versions()).isEqualTo(versions);
     }
 }

@@ -52,7 +52,7 @@ class FileAgeIT extends TierScenario {
                 () -> Stream.of("rclone", "s3cmd").allMatch(key -> "cold".equals(head(key).storageClassAsString())));
         assertThat(Stream.of("kept", "young", "plain").map(key -> head(key).storageClassAsString()))
                 .containsOnlyNulls();
-        assertThat(spillway("explain", BUCKET + "/young").out()).contains("object.fileAge > 730 days");
+        assertThat(spillway("object", "explain", BUCKET + "/young").out()).contains("object.fileAge > 730 days");
 
         // A later run looks only at what has changed.
         upload("later", Map.of("mtime", "1457000000"));

@@ -84,7 +84,7 @@ class HugeObjectIT extends TierScenario {
         tierAll();
         Poll.awaitThat("the local bytes are gone", PATIENCE, () -> quietly(this::localChunks) == 0);
         readsAsItWas();
-        done(spillway("recall", BUCKET + "/" + KEY, "--wait"));
+        done(spillway("object", "recall", BUCKET + "/" + KEY, "--wait"));
         readsAsItWas();
     }
 

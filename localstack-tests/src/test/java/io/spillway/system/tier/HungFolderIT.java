@@ -83,15 +83,15 @@ class HungFolderIT extends TierScenario {
                 Files.delete(nas);
                 Files.createSymbolicLink(nas, share.path("target"));
                 for (String job : hung) {
-                    done(spillway("transfers", "rate", job, "1GB"));
+                    done(spillway("job", "limit", job, "1GB"));
                 }
                 for (String job : hung) {
                     Poll.awaitThat("the job names the reason", PATIENCE, () -> quietly(
-                            () -> spillway("transfers", "show", job, "--json").out().indexOf("does not answer")) > 0);
-                    done(spillway("transfers", "cancel", job));
+                            () -> spillway("job", "show", job, "--json").out().indexOf("does not answer")) > 0);
+                    done(spillway("job", "cancel", job));
                 }
 
-                done(spillway("export", "share/in", folder.resolve("healthy"), "--wait"));
+                done(spillway("bucket", "export", "share/in", folder.resolve("healthy"), "--wait"));
 
                 assertThat(folder.resolve("healthy/file")).hasSize(40 * MIB);
             } finally {
@@ -105,7 +105,7 @@ class HungFolderIT extends TierScenario {
     }
 
     private String begin(String kind, Object from, Object to) throws Exception {
-        CommandProcess begun = spillway(kind, from, to, "--rate", "100KB", "--json");
+        CommandProcess begun = spillway("bucket", kind, from, to, "--rate", "100KB", "--json");
         done(begun);
         return new ObjectMapper().readTree(begun.out()).get("transfer").asText();
     }

@@ -45,7 +45,7 @@ class LifecycleIT extends TierScenario {
 
         assertThat(boto3()).containsExactly("without rules NoSuchLifecycleConfiguration",
                 "as it was put True all_storage_classes_128K", "without a target InvalidArgument");
-        assertThat(spillway("explain", BUCKET + "/old/a").out()).contains("s3-lifecycle:" + BUCKET, "expire");
+        assertThat(spillway("object", "explain", BUCKET + "/old/a").out()).contains("s3-lifecycle:" + BUCKET, "expire");
         CommandProcess run = spillway("policy", "run", "s3-lifecycle", "--wait");
         done(run);
 

@@ -37,7 +37,7 @@ class PairTierIT extends TierScenario {
     /** An upload that takes longer is given up, and on a busy machine the film takes more than a second. */
     @Override
     List<String> haste() {
-        return super.haste().stream().map(setting -> setting.replace("longest-upload=1s", "longest-upload=10s"))
+        return super.haste().stream().map(setting -> setting.replace("max-upload-time=1s", "max-upload-time=10s"))
                 .toList();
     }
 
@@ -87,13 +87,13 @@ class PairTierIT extends TierScenario {
     void eitherTargetIsEnoughAndRepairsTheOther() throws Exception {
         tierToBoth();
         assertThat(head("film.mov").storageClassAsString()).isEqualTo("cold+near");
-        assertThat(spillway("explain", BUCKET + "/film.mov").out()).contains("tier to cold+near", "released",
+        assertThat(spillway("object", "explain", BUCKET + "/film.mov").out()).contains("tier to cold+near", "released",
                 "target cold", "target near").doesNotContainPattern("[0-9a-f]{32}\\+[0-9a-f]{32}");
         assertThat(spillway("target", "remove", "near").err()).contains("policy archive",
                 "21 objects have one of two copies there");
         assertThat(spillway("target", "evacuate", "near", "--to", "cold").err())
                 .contains("21 objects have a copy in each of the two", "Name a third target");
-        assertThat(spillway("target", "pace", "cold+near", "--bandwidth", "5MiB/s").err())
+        assertThat(spillway("target", "limit", "cold+near", "--bandwidth", "5MiB/s").err())
                 .contains("cold+near is a pair of targets", "name cold or near");
         assertThat(spillway("target", "audit", "cold+near").err()).contains("is a pair of targets");
         assertThat(spillway("target", "add", "a+b", "--encryption", "off", "--type", "directory", "--path", place("x"))
@@ -106,7 +106,7 @@ class PairTierIT extends TierScenario {
         done(spillway("policy", "run", "archive", "--at", inAMonth()));
         Poll.awaitThat("an alarm", PATIENCE, () -> {
             try {
-                return spillway("explain", BUCKET + "/later").out().replaceAll("\\s+", " ").contains("near is paused");
+                return spillway("object", "explain", BUCKET + "/later").out().replaceAll("\\s+", " ").contains("near is paused");
             } catch (Exception e) {
                 throw new IllegalStateException(e);
             }
@@ -185,7 +185,7 @@ class PairTierIT extends TierScenario {
         Files.move(data, folder.resolve("lost"));
         away(left.equals("near") ? "cold" : "near");
 
-        CommandProcess restored = spillway("restore", "--yes", "--from", left, "--type", "directory", "--path",
+        CommandProcess restored = spillway("backup", "restore", "--yes", "--from", left, "--type", "directory", "--path",
                 place(left), "--recovery-key", folder.resolve(RECOVERY_KEY));
         assertThat(restored.code()).as(restored.err() + restored.out()).isIn(0, 4);
         serve();

@@ -136,17 +136,17 @@ final class RetentionTierIT {
                     .count()) >= 2);
             for (int i = 0; i < 2; i++) {
                 client.putObject(put -> put.bucket(RECORDS).key("other"), RequestBody.empty());
-                done(spillway("backup", "--to", "cold"));
+                done(spillway("backup", "create", "--to", "cold"));
             }
             done(spillway("target", "audit", "cold"));
-            String doctor = spillway("doctor", "--json").out();
+            String doctor = spillway("node", "doctor", "--json").out();
             assertThat(doctor).doesNotContain("object lock");
             assertThat(
                     Pattern.compile("alarm since \\S+ ([^:]+):").matcher(doctor).results().map(alarm -> alarm.group(1)))
                     .isSubsetOf("recovery key");
 
             long keyCopies = lockedKeyCopies();
-            keepRecoveryKey(spillway("recovery", "renew", "--yes", "--json"));
+            keepRecoveryKey(spillway("key", "recovery", "rotate", "--yes", "--json"));
             Poll.awaitThat("the new copies of the keys are locked", PATIENCE, () -> lockedKeyCopies() == 2 * keyCopies);
 
             stop();
@@ -244,12 +244,12 @@ final class RetentionTierIT {
             done(spillway("target", "add", "cold", "--encryption", "off", "--type", "directory", "--path",
                     folder.resolve("shelf")));
             putRetained(ObjectLockMode.COMPLIANCE);
-            assertThat(spillway("doctor", "--json").out()).doesNotContain("object lock");
+            assertThat(spillway("node", "doctor", "--json").out()).doesNotContain("object lock");
             assertThat(plan()).contains("bucket raw-records has object lock", "target cold, which has no object lock");
 
             tierAll();
 
-            assertThat(spillway("doctor", "--json").out())
+            assertThat(spillway("node", "doctor", "--json").out())
                     .contains("{\"grade\":\"warning\",\"what\":\"objects of bucket"
                             + " raw-records under compliance retention are in target cold, which has no object lock");
         }

@@ -87,11 +87,11 @@ class S3ArchiveIT extends TierScenario {
         assertThat(boto3("film.mov")).containsExactly("class DEEP_ARCHIVE None", "refused DEEP_ARCHIVE",
                 "read " + film.length, "refused InvalidObjectState");
 
-        CommandProcess unasked = spillway("recall", BUCKET, "--prefix", "2026/");
+        CommandProcess unasked = spillway("object", "recall", BUCKET, "--prefix", "2026/");
         assertThat(unasked.code()).isEqualTo(1);
         assertThat(unasked.out()).contains("20 objects", "archive class", "1 restores");
         assertThat(unasked.err()).contains("--yes");
-        CommandProcess recalled = spillway("recall", "--rule", "archive/cold", "--moved-since", "1d", "--yes",
+        CommandProcess recalled = spillway("object", "recall", "--rule", "archive/cold", "--moved-since", "1d", "--yes",
                 "--wait");
         done(recalled);
         assertThat(recalled.out()).contains("21 objects", "done");
@@ -149,7 +149,7 @@ class S3ArchiveIT extends TierScenario {
         try (MountProcess mount = new MountProcess(BUCKET, folder.resolve("mount"), data, appliance.s3())) {
             assertThat(mount.sh("! cat film.mov")).contains("Input/output error");
             assertThat(mount.log()).contains("spillway object recall " + BUCKET + "/film.mov");
-            done(spillway("recall", BUCKET + "/film.mov", "--wait"));
+            done(spillway("object", "recall", BUCKET + "/film.mov", "--wait"));
             assertThat(mount.path("film.mov")).hasBinaryContent(random(MIB, 1));
         }
     }

@@ -127,7 +127,7 @@ class S3TierIT extends TierContract {
         admin.deleteObject(delete -> delete.bucket(bucket).key(there + "films/a film.mov"));
         assertThat(get("films/a film.mov")).isEqualTo(film);
 
-        done(spillway("backup", "--to", "cold"));
+        done(spillway("backup", "create", "--to", "cold"));
         client.close();
         process().kill();
         appliance.close();
@@ -176,8 +176,8 @@ class S3TierIT extends TierContract {
         addTarget();
         tierAll();
         assertThat(List.of(get("film"), get("film"))).allMatch(read -> Arrays.equals(read, film));
-        assertThat(spillway("cache").out()).containsPattern("cold +1 +6[.0]* MiB +1 +6[.0]* MiB");
-        done(spillway("cache", "clear"));
+        assertThat(spillway("target", "cache").out()).containsPattern("cold +1 +6[.0]* MiB +1 +6[.0]* MiB");
+        done(spillway("target", "cache", "clear"));
         assertThat(data.resolve("cache")).isEmptyDirectory();
 
         range("film", film, 0, MIB);

@@ -116,7 +116,7 @@ abstract class TierContract extends TierScenario {
         suffix("parts.bin", parts, 3 * MIB + 1);
         range("film.mov", film, film.length - 5, film.length - 1);
         range("parts.bin", parts, 5 * MIB - 100, 6 * MIB);
-        assertThat(spillway("explain", BUCKET + "/film.mov").out().replaceAll("\\s+", " ")).contains("target cold",
+        assertThat(spillway("object", "explain", BUCKET + "/film.mov").out().replaceAll("\\s+", " ")).contains("target cold",
                 "tier to cold: released, by rule \"cold\" of policy archive, version 1", "last verified");
 
         killAndServe();
@@ -134,14 +134,14 @@ abstract class TierContract extends TierScenario {
         addTarget();
         tierAll();
 
-        done(spillway("recall", BUCKET, "--prefix", "2026/", "--wait"));
+        done(spillway("object", "recall", BUCKET, "--prefix", "2026/", "--wait"));
 
         assertThat(head("2026/one").storageClass()).isNull();
         assertThat(head("2027/two").storageClassAsString()).isEqualTo("cold");
         assertThat(get("2026/one")).isEqualTo(one);
         assertThat(localChunks()).isGreaterThanOrEqualTo(2);
         Poll.awaitThat("collection of the recalled object's pack", PATIENCE, () -> quietly(() -> packs().size()) == 1);
-        assertThat(spillway("recall", BUCKET + "/absent").err()).contains("absent");
+        assertThat(spillway("object", "recall", BUCKET + "/absent").err()).contains("absent");
     }
 
     @Test
@@ -254,7 +254,7 @@ abstract class TierContract extends TierScenario {
         assertThat(packs()).as("the small ones share one").hasSize(3);
         put("notes.md", random(30_000, 12));
         put("tiny.md", random(1000, 14));
-        done(spillway("backup", "--to", "cold"));
+        done(spillway("backup", "create", "--to", "cold"));
         List<String> before = heads(kept);
         client.close();
         process().kill();
@@ -288,11 +288,11 @@ abstract class TierContract extends TierScenario {
         });
         put("notes.md", random(500, 13));
         assertThat(get("notes.md")).isEqualTo(random(500, 13));
-        done(spillway("backup", "--to", "cold"));
+        done(spillway("backup", "create", "--to", "cold"));
 
         ApplianceProcess.Launch former = ApplianceProcess.Launch.on(lost);
         try (RunningAppliance _ = EmbeddedAppliance.start(former)) {
-            CommandProcess refused = CommandProcess.within("backup", "--to", "cold", "--data", lost);
+            CommandProcess refused = CommandProcess.within("backup", "create", "--to", "cold", "--data", lost);
             assertThat(refused.code()).isEqualTo(1);
             assertThat(refused.err()).contains("it belongs to cluster");
         }
@@ -307,7 +307,7 @@ abstract class TierContract extends TierScenario {
         put("film.mov", film);
         addTarget();
         tierAll();
-        done(spillway("backup", "--to", "cold"));
+        done(spillway("backup", "create", "--to", "cold"));
         Path credentials = Files.copy(data.resolve("credentials"), folder.resolve("credentials"));
         client.close();
         process().kill();
@@ -355,7 +355,7 @@ abstract class TierContract extends TierScenario {
         put("film.mov", random(1000, 53));
         tierAll();
         tierAll("duval-and-sons");
-        done(spillway("backup", "--to", "cold"));
+        done(spillway("backup", "create", "--to", "cold"));
         for (String file : List.of(data.resolve("credentials").toString(), folder.resolve("lawyers").toString(),
                 folder.resolve("cloud-credentials").toString())) {
             if (Files.exists(Path.of(file))) {
@@ -429,11 +429,11 @@ abstract class TierContract extends TierScenario {
         assertThat(copies).hasSize(1);
         // A version that is only hidden, and one for another recovery key.
         hide(copies.getFirst());
-        CommandProcess renewed = spillway("recovery", "renew", "--yes", "--json");
+        CommandProcess renewed = spillway("key", "recovery", "rotate", "--yes", "--json");
         done(renewed);
         keepRecoveryKey(renewed);
         assertThat(inTarget()).filteredOn(key -> key.contains("/keys/" + id)).isNotEmpty();
-        done(spillway("backup", "--to", "cold"));
+        done(spillway("backup", "create", "--to", "cold"));
 
         assertThat(answering("account shred duval-and-sons", "y", "duval").out()).contains("cannot be undone",
                 "nothing was done");
@@ -449,7 +449,7 @@ abstract class TierContract extends TierScenario {
                 .withMessageContaining("destroyed").satisfies(e -> assertThat(e.statusCode()).isEqualTo(403));
         lawyers.close();
         // Nobody can read the bucket's former backups either, and a bucket without one answers 503.
-        done(spillway("backup", "--to", "cold"));
+        done(spillway("backup", "create", "--to", "cold"));
         client.close();
         process().kill();
         appliance.close();

@@ -66,7 +66,7 @@ abstract class TierScenario {
 
     /** Settings that let a test see within seconds what takes hours otherwise. */
     List<String> haste() {
-        return List.of("tier.release-grace=1s", "tier.garbage-grace=1s", "tier.longest-upload=1s",
+        return List.of("tier.release-grace=1s", "tier.garbage-grace=1s", "tier.max-upload-time=1s",
                 "tier.interval=200ms");
     }
 
@@ -273,7 +273,7 @@ abstract class TierScenario {
     }
 
     CommandProcess restore(Object... more) throws Exception {
-        List<Object> words = new ArrayList<>(List.of("restore", "--yes", "--from", "cold"));
+        List<Object> words = new ArrayList<>(List.of("backup", "restore", "--yes", "--from", "cold"));
         words.addAll(place());
         if (Files.exists(folder.resolve(RECOVERY_KEY))) {
             words.addAll(List.of("--recovery-key", folder.resolve(RECOVERY_KEY)));

@@ -139,7 +139,7 @@ class TroubledTargetIT extends TierScenario {
     @Tag("faults")
     void movesGoOnWithANewKeyWhenTheOldOneIsRefusedInTheMiddleOfAPack() throws Exception {
         // What takes longer is sent again.
-        launch = launch.with("tier.longest-upload=1m");
+        launch = launch.with("tier.max-upload-time=1m");
         killAndServe();
         addTarget();
         fill(50, 100_000);
@@ -164,7 +164,7 @@ class TroubledTargetIT extends TierScenario {
     @Test
     @Tag("faults")
     void aKeyIsChangedWithoutAFailureWhileBothWork() throws Exception {
-        launch = launch.with("tier.longest-upload=1m");
+        launch = launch.with("tier.max-upload-time=1m");
         killAndServe();
         addTarget();
         fill(50, 100_000);
@@ -190,7 +190,7 @@ class TroubledTargetIT extends TierScenario {
         fill(200, 100_000);
         gate.hang();
         beginToMove();
-        done(spillway("policy", "remove", "archive", "--yes"));
+        done(spillway("policy", "delete", "archive", "--yes"));
         CommandProcess refused = spillway("target", "remove", "cold");
         assertThat(refused.code()).isEqualTo(1);
         assertThat(refused.err()).contains("target cold is still needed")

@@ -87,7 +87,7 @@ class DirectImportIT {
 
     private void assertExportEqualsShare(Operator from, String bucket) throws Exception {
         Path copy = Files.createTempDirectory(out, "export");
-        from.ask("export", bucket, copy, "--wait", "--checksum");
+        from.ask("bucket", "export", bucket, copy, "--wait", "--checksum");
         sh(share, "diff -r --no-dereference . '" + copy + "'");
     }
 
@@ -100,7 +100,7 @@ class DirectImportIT {
         operator.apply("direct",
                 "{ name: stays, when: 'object.key == \"2/5\"', then: { hold: {} } }, " + RULE.formatted("cold"));
 
-        JsonNode job = operator.ask("import", share, "direct", "--wait", "--checksum");
+        JsonNode job = operator.ask("bucket", "import", share, "direct", "--wait", "--checksum");
 
         assertThat(job.at("/plan/notes").toString()).contains("straight to target cold");
         assertThat(objects(job, "/report/identical")).isEqualTo(DUE + 3);
@@ -108,7 +108,7 @@ class DirectImportIT {
         var read = s3.getObjectAsBytes(request -> request.bucket("direct").key("1/100"));
         assertThat(read.asByteArray()).isEqualTo(bytes("1/100", 300_000));
         assertThat(read.response().serverSideEncryptionAsString()).isEqualTo("AES256");
-        operator.ask("recall", "direct", "--prefix=", "--wait", "--yes");
+        operator.ask("object", "recall", "direct", "--prefix=", "--wait", "--yes");
         assertThat(localKeys("direct")).hasSize(DUE + 3);
         assertExportEqualsShare(operator, "direct");
     }
@@ -119,7 +119,7 @@ class DirectImportIT {
         s3.createBucket(request -> request.bucket("killed"));
         s3.putBucketVersioning(request -> request.bucket("killed").versioningConfiguration(it -> it.status("Enabled")));
         operator.apply("killed", RULE.formatted("safe"));
-        String id = id(operator.ask("import", share, "killed", "--rate", "1500KB"));
+        String id = id(operator.ask("bucket", "import", share, "killed", "--rate", "1500KB"));
         Poll.awaitThat("the first pack", Operator.SOON,
                 () -> s3.listObjectsV2(request -> request.bucket("killed").maxKeys(1)).hasContents());
 
@@ -127,20 +127,20 @@ class DirectImportIT {
         stop();
         connect();
 
-        assertThat(objects(operator.ask("transfers", "show", id, "--wait"), "/progress/copied")).isEqualTo(DUE + 3);
+        assertThat(objects(operator.awaitExit(0, id), "/progress/copied")).isEqualTo(DUE + 3);
         assertThat(s3.listObjectVersionsPaginator(request -> request.bucket("killed")).versions()).hasSize(DUE + 3);
         assertThat(localKeys("killed")).containsExactly("empty", "shrinks-late", "young");
         Poll.awaitThat("the move of the file that no pack took", Operator.SOON,
                 () -> operator.run("object", "explain", "killed/shrinks-late").out().contains(".pack"));
         Operator restored = new Operator(out.resolve("restored"));
-        CommandProcess restore = restored.run("restore", "--from", "safe", "--type", "directory", "--path",
+        CommandProcess restore = restored.run("backup", "restore", "--from", "safe", "--type", "directory", "--path",
                 home.resolve("safe"), "--master-key", launch.data().resolve("master.key"), "--recovery-key",
                 SuppliedKey.FILE, "--trust-plain-backups", "--yes");
         assertThat(restore.code()).as(restore.out() + restore.err()).isEqualTo(4);
         try (RunningAppliance _ = EmbeddedAppliance.start(Launch.on(restored.data()))) {
             // The backup holds the unfinished job, whose comparison now finds what the lost disks held.
-            restored.run("transfers", "show", id, "--wait");
-            assertThat(objects(restored.ask("import", share, "killed", "--wait"), "/progress/unchanged"))
+            restored.run("job", "wait", id);
+            assertThat(objects(restored.ask("bucket", "import", share, "killed", "--wait"), "/progress/unchanged"))
                     .isGreaterThanOrEqualTo(DUE + 1);
             assertExportEqualsShare(restored, "killed");
         }
@@ -151,14 +151,14 @@ class DirectImportIT {
         addTarget("owed");
         operator.apply("cancelled", RULE.formatted("owed"));
         s3.createBucket(request -> request.bucket("cancelled"));
-        String first = id(operator.ask("import", share, "cancelled", "--rate", "1MB"));
+        String first = id(operator.ask("bucket", "import", share, "cancelled", "--rate", "1MB"));
         Poll.awaitThat("the first pack", Operator.SOON,
                 () -> s3.listObjectsV2(request -> request.bucket("cancelled").maxKeys(1)).hasContents());
         Files.move(home.resolve("owed"), home.resolve("away"));
-        operator.ask("transfers", "cancel", first);
+        operator.ask("job", "cancel", first);
         operator.ask("policy", "pause", "cancelled");
 
-        String second = id(operator.ask("import", share, "cancelled"));
+        String second = id(operator.ask("bucket", "import", share, "cancelled"));
 
         JsonNode job = operator.await(second, now -> now.hasNonNull("problem") || now.hasNonNull("ended"));
         assertThat(job.get("problem").asText()).contains("not backed up to target owed", "keep the source");
@@ -174,7 +174,7 @@ class DirectImportIT {
         operator.apply("fallback", RULE.formatted("broken"));
         Files.move(home.resolve("broken"), home.resolve("unmounted"));
 
-        operator.ask("import", share, "fallback", "--wait");
+        operator.ask("bucket", "import", share, "fallback", "--wait");
 
         assertThat(localKeys("fallback")).hasSize(DUE + 3);
         assertExportEqualsShare(operator, "fallback");
@@ -187,7 +187,7 @@ class DirectImportIT {
         operator.apply("kept", RULE.formatted("cold, keep: { local: 7d }"));
 
         for (String bucket : List.of("paused", "kept")) {
-            assertThat(operator.ask("import", share, bucket, "--wait").at("/plan/notes").toString())
+            assertThat(operator.ask("bucket", "import", share, bucket, "--wait").at("/plan/notes").toString())
                     .doesNotContain("straight");
             assertThat(localKeys(bucket)).hasSize(DUE + 3);
         }

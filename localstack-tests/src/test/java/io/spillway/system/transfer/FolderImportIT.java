@@ -99,12 +99,12 @@ class FolderImportIT {
         Files.write(share.resolve("today.txt"), bytes("today", 100));
         operator.apply("aged", "{ name: old, when: object.age > days(730), then: { tier: cold } }");
 
-        JsonNode plan = operator.ask("import", share, "aged/share", "--plan");
+        JsonNode plan = operator.ask("bucket", "import", share, "aged/share", "--plan");
         assertThat(objects(plan, "/plan/added")).isEqualTo(23);
         assertThat(objects(plan, "/plan/moves")).isEqualTo(22);
         assertThat(s3.listBuckets().buckets()).extracting(Bucket::name).doesNotContain("aged");
 
-        assertThat(objects(operator.ask("import", share, "aged/share", "--wait"), "/report/identical")).isEqualTo(23);
+        assertThat(objects(operator.ask("bucket", "import", share, "aged/share", "--wait"), "/report/identical")).isEqualTo(23);
         var head = s3.headObject(request -> request.bucket("aged").key("share/2015/7.jpg"));
         assertThat(head.lastModified()).isEqualTo(OLD.truncatedTo(ChronoUnit.SECONDS));
         assertThat(head.contentType()).isEqualTo("image/jpeg");
@@ -117,9 +117,9 @@ class FolderImportIT {
         operator.ask("policy", "run", "aged", "--wait");
         assertThat(s3.listObjectsV2(request -> request.bucket("aged")).contents())
                 .filteredOn(object -> !object.storageClassAsString().equals("STANDARD")).hasSize(22);
-        operator.ask("export", "aged/share", out, "--wait", "--checksum");
+        operator.ask("bucket", "export", "aged/share", out, "--wait", "--checksum");
         assertThat(out.resolve("2015/7.jpg")).hasBinaryContent(bytes("2015/7.jpg", 20_000));
-        assertThat(objects(operator.ask("import", share, "aged/share", "--wait"), "/progress/copied")).isZero();
+        assertThat(objects(operator.ask("bucket", "import", share, "aged/share", "--wait"), "/progress/copied")).isZero();
     }
 
     @Test
@@ -135,7 +135,7 @@ class FolderImportIT {
                         : > before-1970; touch -d '1960-01-02 03:04:05.5' before-1970; echo 5 > future; touch -d 2099-01-01 future
                         """);
 
-        JsonNode job = operator.ask("import", share, "odd", "--all-folders", "--wait");
+        JsonNode job = operator.ask("bucket", "import", share, "odd", "--all-folders", "--wait");
 
         assertThat(operator.findings(job)).containsExactlyInAnyOrder("empty-folder empty/", "special-file pipe",
                 "symbolic-link dangling", "symbolic-link linked", "escaped-name caf\u201BE9",
@@ -144,12 +144,12 @@ class FolderImportIT {
                 .isEqualTo("3\n");
         assertThat(s3.headObject(request -> request.bucket("odd").key("linked")).metadata())
                 .containsEntry("link-target", "YQ==");
-        assertThat(objects(operator.ask("import", share, "odd", "--all-folders", "--wait"), "/progress/copied"))
+        assertThat(objects(operator.ask("bucket", "import", share, "odd", "--all-folders", "--wait"), "/progress/copied"))
                 .isZero();
-        operator.ask("export", "odd", out, "--wait", "--checksum");
+        operator.ask("bucket", "export", "odd", out, "--wait", "--checksum");
         assertThat(sh(out, LISTING)).isEqualTo(sh(share, LISTING));
         sh(share, "diff -r --no-dereference -x pipe . '" + out + "'");
-        assertThat(objects(operator.ask("export", "odd", out, "--wait"), "/progress/copied")).isZero();
+        assertThat(objects(operator.ask("bucket", "export", "odd", out, "--wait"), "/progress/copied")).isZero();
     }
 
     @Test
@@ -157,14 +157,14 @@ class FolderImportIT {
         for (String name : new String[]{"same", "edited", "chmod", "deleted", "client", "rotten", "x.tmp"}) {
             oldFile(share, name, 100);
         }
-        operator.ask("import", share, "again", "--exclude", "*.tmp", "--wait");
+        operator.ask("bucket", "import", share, "again", "--exclude", "*.tmp", "--wait");
         var keep = software.amazon.awssdk.services.s3.model.Tag.builder().key("keep").value("yes").build();
         s3.putObjectTagging(request -> request.bucket("again").key("chmod").tagging(tags -> tags.tagSet(keep)));
         sh(share, "echo more >> edited; chmod 700 chmod; rm deleted; echo new > new");
         Files.setLastModifiedTime(Files.write(share.resolve("rotten"), bytes("other", 100)), FileTime.from(OLD));
         s3.putObject(request -> request.bucket("again").key("client"), RequestBody.fromString("newer"));
 
-        JsonNode job = operator.exits(4, "import", share, "again", "--exclude", "*.tmp", "--wait");
+        JsonNode job = operator.exits(4, "bucket", "import", share, "again", "--exclude", "*.tmp", "--wait");
 
         assertThat(objects(job, "/progress/copied")).isEqualTo(4);
         assertThat(objects(job, "/progress/unchanged")).isOne();
@@ -175,7 +175,7 @@ class FolderImportIT {
         assertThat(s3.getObjectAsBytes(request -> request.bucket("again").key("client")).asUtf8String())
                 .isEqualTo("newer");
         assertThat(objects(
-                operator.ask("import", share, "again", "--exclude", "*.tmp", "--overwrite", "--checksum", "--wait"),
+                operator.ask("bucket", "import", share, "again", "--exclude", "*.tmp", "--overwrite", "--checksum", "--wait"),
                 "/progress/copied")).as("client").isOne();
     }
 
@@ -183,9 +183,9 @@ class FolderImportIT {
     void anOlderSnapshotDoesNotReplaceANewerImport() throws Exception {
         Files.writeString(share.resolve("report"), "today");
         oldFile(out, "report", 100);
-        operator.ask("import", share, "snapshots", "--wait");
+        operator.ask("bucket", "import", share, "snapshots", "--wait");
 
-        assertThat(operator.findings(operator.exits(4, "import", out, "snapshots", "--wait"))).contains("newer report");
+        assertThat(operator.findings(operator.exits(4, "bucket", "import", out, "snapshots", "--wait"))).contains("newer report");
         assertThat(s3.getObjectAsBytes(request -> request.bucket("snapshots").key("report")).asUtf8String())
                 .isEqualTo("today");
     }
@@ -200,30 +200,30 @@ class FolderImportIT {
         s3.putBucketLifecycleConfiguration(
                 request -> request.bucket("displaced").lifecycleConfiguration(it -> it.rules(rule)));
         Path file = oldFile(share, "report", 100);
-        operator.ask("import", share, "displaced", "--wait");
+        operator.ask("bucket", "import", share, "displaced", "--wait");
         Files.setLastModifiedTime(file, FileTime.from(OLD.plusSeconds(60)));
 
-        assertThat(objects(operator.ask("import", share, "displaced", "--plan"), "/plan/expires")).isOne();
+        assertThat(objects(operator.ask("bucket", "import", share, "displaced", "--plan"), "/plan/expires")).isOne();
     }
 
     @Test
     void aclsAttributesHardLinksAndHolesComeBackFromATarget() throws Exception {
         AttributeTree.create(share);
         operator.apply("whole", "{ name: old, when: object.age > days(730), then: { tier: cold } }");
-        operator.ask("import", share, "whole", "--all-folders", "--wait");
+        operator.ask("bucket", "import", share, "whole", "--all-folders", "--wait");
         operator.ask("policy", "run", "whole", "--wait");
         AttributeTree.python(out, "acl('.', 999, 'default')");
 
-        JsonNode export = operator.ask("export", "whole", out, "--wait");
+        JsonNode export = operator.ask("bucket", "export", "whole", out, "--wait");
 
         AttributeTree.assertSame(share, out);
         assertThat(operator.findings(export)).allMatch(finding -> finding.startsWith("symbolic-link"));
-        assertThat(objects(operator.ask("export", "whole", out, "--wait"), "/progress/copied")).isZero();
+        assertThat(objects(operator.ask("bucket", "export", "whole", out, "--wait"), "/progress/copied")).isZero();
 
         AttributeTree.python(share, "acl('salaries', 1); os.removexattr('z', 'user.empty'); os.link('third', 'a')");
-        assertThat(objects(operator.ask("import", share, "whole", "--wait"), "/progress/copied")).isEqualTo(3);
+        assertThat(objects(operator.ask("bucket", "import", share, "whole", "--wait"), "/progress/copied")).isEqualTo(3);
         AttributeTree.python(out, "os.removexattr('z', 'user.empty')");
-        operator.ask("export", "whole", out, "--wait");
+        operator.ask("bucket", "export", "whole", out, "--wait");
         AttributeTree.assertSame(share, out);
     }
 
@@ -234,7 +234,7 @@ class FolderImportIT {
         s3.putBucketEncryption(request -> request.bucket("earlier")
                 .serverSideEncryptionConfiguration(all -> all.rules(ServerSideEncryptionRule.builder()
                         .applyServerSideEncryptionByDefault(keys -> keys.sseAlgorithm("AES256")).build())));
-        assertThat(operator.refusal("export", "earlier", out, "--as-of", "now")).contains("neither a history");
+        assertThat(operator.refusal("bucket", "export", "earlier", out, "--as-of", "now")).contains("neither a history");
         operator.ask("policy", "apply", "--yes", Files.writeString(home.resolve("earlier.yaml"), """
                 apiVersion: spillway/v1
                 policy: earlier
@@ -243,13 +243,13 @@ class FolderImportIT {
                 """));
         Poll.awaitThat("the history", Duration.ofMinutes(1),
                 () -> operator.exits(4, "bucket", "protection", "earlier").toString().contains("\"since\":\""));
-        operator.ask("import", share, "earlier/share", "--all-folders", "--wait");
+        operator.ask("bucket", "import", share, "earlier/share", "--all-folders", "--wait");
         // An account with encrypted objects needs a confirmed key before the other tests can release local copies.
         operator.ask("key", "recovery", "check", "--recovery-key", Files.writeString(home.resolve("recovery-key"),
                 operator.ask("key", "recovery", "rotate", "--yes").get("recoveryKey").asText()));
         Instant moment = Instant.now();
-        assertThat(operator.refusal("export", "earlier", out, "--as-of", "yesterday")).contains("begins at 2");
-        assertThat(operator.refusal("export", "earlier", out, "--as-of", "+1h")).contains("in the future");
+        assertThat(operator.refusal("bucket", "export", "earlier", out, "--as-of", "yesterday")).contains("begins at 2");
+        assertThat(operator.refusal("bucket", "export", "earlier", out, "--as-of", "+1h")).contains("in the future");
         s3.deleteObject(request -> request.bucket("earlier").key("share/team/plain/note"));
         s3.putObject(request -> request.bucket("earlier").key("share/salaries"), RequestBody.fromString("ransom"));
         s3.putObject(request -> request.bucket("earlier").key("share/later"), RequestBody.fromString("new"));
@@ -257,7 +257,7 @@ class FolderImportIT {
                 .destinationKey("share/tool").metadataDirective("REPLACE"));
         var today = s3.listObjectsV2(request -> request.bucket("earlier")).contents();
 
-        operator.ask("export", "earlier/share", out, "--as-of", moment, "--checksum", "--wait");
+        operator.ask("bucket", "export", "earlier/share", out, "--as-of", moment, "--checksum", "--wait");
 
         AttributeTree.assertSame(share, out);
         assertThat(out.resolve("later")).doesNotExist();
@@ -266,7 +266,7 @@ class FolderImportIT {
 
     @Test
     void clientsSeeANarrowModeAndCannotRedirectAnAclOrAPrivilege() throws Exception {
-        operator.ask("import", AttributeTree.create(share), "guarded", "--wait");
+        operator.ask("bucket", "import", AttributeTree.create(share), "guarded", "--wait");
         Map<String, String> shown = s3.headObject(request -> request.bucket("guarded").key("salaries")).metadata();
         assertThat(shown).containsEntry("mode", "100700").containsEntry("file-permissions", "100700");
         copyInGuarded("salaries", "salaries", Map.of("colour", "red"));
@@ -283,7 +283,7 @@ class FolderImportIT {
                         .metadata(Map.of("mode", "104770", "file-permissions", "104770")),
                 RequestBody.empty());
 
-        assertThat(operator.findings(operator.exits(4, "export", "guarded", out, "--wait")))
+        assertThat(operator.findings(operator.exits(4, "bucket", "export", "guarded", out, "--wait")))
                 .filteredOn(finding -> finding.startsWith("acl"))
                 .containsExactlyInAnyOrder("acl changed", "acl-unknown earlier");
         assertThat(AttributeTree.python(out, """
@@ -302,7 +302,7 @@ class FolderImportIT {
     @Test
     void aPutBackRestoresOnlyWhatIsMissingBelowItsPath() throws Exception {
         oldFile(share, "team-b/other", 1);
-        operator.ask("import", AttributeTree.create(share), "back/share", "--all-folders", "--wait");
+        operator.ask("bucket", "import", AttributeTree.create(share), "back/share", "--all-folders", "--wait");
         sh(share, "rsync -aHAXS ./ " + out + "; rm -r team team-b tool");
         Instant begun = Instant.now().minusSeconds(1);
 
@@ -327,9 +327,9 @@ class FolderImportIT {
     @Test
     void aPrivateFolderStaysPrivate() throws Exception {
         sh(share, "mkdir -m 755 open; mkdir -m 700 private; echo 1 | tee open/a private/b; chmod 755 . " + out);
-        assertThat(objects(operator.ask("import", share, "modes", "--wait"), "/progress/copied")).isEqualTo(3);
+        assertThat(objects(operator.ask("bucket", "import", share, "modes", "--wait"), "/progress/copied")).isEqualTo(3);
 
-        operator.ask("export", "modes", out, "--wait");
+        operator.ask("bucket", "export", "modes", out, "--wait");
 
         assertThat(sh(out, "stat -c %a open private").lines()).containsExactly("755", "700");
     }
@@ -350,25 +350,25 @@ class FolderImportIT {
                 umask 022; mkdir -p alice/docs open/secret/deep; chmod 700 alice open/secret
                 echo 1 | tee alice/a alice/docs/b open/c open/secret/deep/d""");
         sh(out, "umask 022; mkdir top below all deep used; echo 1 > used/theirs");
-        operator.ask("import", share.resolve("alice"), "tops/alice", "--wait");
-        operator.ask("import", share.resolve("open"), "tops/open", "--wait");
+        operator.ask("bucket", "import", share.resolve("alice"), "tops/alice", "--wait");
+        operator.ask("bucket", "import", share.resolve("open"), "tops/open", "--wait");
 
         Map<String, String> exports = Map.of("top", "/alice", "below", "/alice/docs", "all", "", "deep",
                 "/open/secret/deep", "new", "/open");
         for (var export : exports.entrySet()) {
-            operator.ask("export", "tops" + export.getValue(), out.resolve(export.getKey()), "--wait");
+            operator.ask("bucket", "export", "tops" + export.getValue(), out.resolve(export.getKey()), "--wait");
         }
 
         sh(out, "chmod 755 .");
-        assertThat(operator.findings(operator.exits(4, "export", "tops/alice", out.resolve("used"), "--wait")))
+        assertThat(operator.findings(operator.exits(4, "bucket", "export", "tops/alice", out.resolve("used"), "--wait")))
                 .contains("unwritable a", "unwritable docs/b");
         assertThat(readableByOthers(out)).containsExactly("./all/open/c", "./new/c", "./used/theirs");
-        operator.ask("export", "tops/alice", out.resolve("used"), "--wait", "--keep-folder-mode");
+        operator.ask("bucket", "export", "tops/alice", out.resolve("used"), "--wait", "--keep-folder-mode");
         assertThat(readableByOthers(out.resolve("used"))).contains("./a");
 
         sh(share, "chmod 700 open");
-        operator.ask("import", share.resolve("open"), "tops/open", "--wait");
-        operator.ask("export", "tops/open", out.resolve("closed"), "--wait");
+        operator.ask("bucket", "import", share.resolve("open"), "tops/open", "--wait");
+        operator.ask("bucket", "export", "tops/open", out.resolve("closed"), "--wait");
         assertThat(readableByOthers(out.resolve("closed"))).isEmpty();
     }
 
@@ -381,8 +381,8 @@ class FolderImportIT {
                         os.setxattr(".", "system.posix_acl_access",
                                     struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *entry) for entry in entries))""");
 
-        assertThat(operator.findings(operator.exits(4, "import", share, "crowded", "--wait"))).containsExactly("acl .");
-        operator.ask("import", share, "crowded", "--wait", "--accept", "acl");
+        assertThat(operator.findings(operator.exits(4, "bucket", "import", share, "crowded", "--wait"))).containsExactly("acl .");
+        operator.ask("bucket", "import", share, "crowded", "--wait", "--accept", "acl");
     }
 
     @Test
@@ -395,29 +395,29 @@ class FolderImportIT {
         }
         String marker = s3.deleteObject(request -> request.bucket("marked").key("hidden")).versionId();
         Instant moment = Instant.now();
-        operator.ask("export", "marked", out, "--as-of", moment, "--wait");
+        operator.ask("bucket", "export", "marked", out, "--as-of", moment, "--wait");
         assertThat(out.resolve("hidden")).doesNotExist();
 
         s3.deleteObject(request -> request.bucket("marked").key("hidden").versionId(marker));
 
-        assertThat(operator.findings(operator.exits(4, "export", "marked", out, "--as-of", moment, "--wait")))
+        assertThat(operator.findings(operator.exits(4, "bucket", "export", "marked", out, "--as-of", moment, "--wait")))
                 .containsExactly("maybe-deleted hidden");
-        operator.ask("export", "marked", out, "--as-of", moment, "--wait", "--accept", "maybe-deleted");
-        operator.ask("export", "marked", out, "--as-of", Instant.now(), "--wait");
+        operator.ask("bucket", "export", "marked", out, "--as-of", moment, "--wait", "--accept", "maybe-deleted");
+        operator.ask("bucket", "export", "marked", out, "--as-of", Instant.now(), "--wait");
     }
 
     @Test
     void aMistypedPrefixOrPatternIsNamed() throws Exception {
-        assertThat(operator.refusal("import", share, "typos", "--wait")).contains("Is the share mounted?");
+        assertThat(operator.refusal("bucket", "import", share, "typos", "--wait")).contains("Is the share mounted?");
         oldFile(share, "cache/a", 1);
         oldFile(share, "b", 1);
 
-        JsonNode job = operator.ask("import", share, "typos/share", "--exclude", "**/cache/**", "--exclude", "[b]",
+        JsonNode job = operator.ask("bucket", "import", share, "typos/share", "--exclude", "**/cache/**", "--exclude", "[b]",
                 "--wait");
 
         assertThat(objects(job, "/progress/copied")).isOne();
         assertThat(job.at("/plan/notes").toString()).containsOnlyOnce("matches nothing").contains("[b]");
-        assertThat(operator.refusal("export", "typos/shrae", out, "--wait")).contains("has no objects");
+        assertThat(operator.refusal("bucket", "export", "typos/shrae", out, "--wait")).contains("has no objects");
     }
 
     @Test
@@ -425,27 +425,27 @@ class FolderImportIT {
     void anImportBringsBackWhatARestoreHasLost() throws Exception {
         oldFile(share, "small", 10_000);
         oldFile(share, "chunked", 100_000);
-        operator.ask("import", share, "burnt", "--wait");
+        operator.ask("bucket", "import", share, "burnt", "--wait");
         Launch first = Launch.on(out.resolve("first"));
-        Object[] fromS3 = {"import", "s3://burnt", "from-s3", "--endpoint", appliance.s3(), "--credentials",
+        Object[] fromS3 = {"bucket", "import", "s3://burnt", "from-s3", "--endpoint", appliance.s3(), "--credentials",
                 launch.data().resolve("credentials"), "--wait"};
         try (RunningAppliance _ = EmbeddedAppliance.start(first)) {
             Operator before = new Operator(first.data());
             before.ask("target", "add", "safe", "--encryption", "off", "--type", "directory", "--path",
                     out.resolve("safe"));
-            before.ask("import", share, "from-share", "--wait");
+            before.ask("bucket", "import", share, "from-share", "--wait");
             before.ask(fromS3);
-            before.ask("backup", "--to", "safe");
+            before.ask("backup", "create", "--to", "safe");
         }
         Operator after = new Operator(out.resolve("second"));
-        CommandProcess restore = CommandProcess.within("restore", "--from", "safe", "--type", "directory", "--path",
+        CommandProcess restore = CommandProcess.within("backup", "restore", "--from", "safe", "--type", "directory", "--path",
                 out.resolve("safe"), "--yes", "--data", after.data());
         assertThat(restore.code()).as(restore.err()).isEqualTo(4);
 
         try (RunningAppliance _ = EmbeddedAppliance.start(Launch.on(after.data()))) {
-            assertThat(objects(after.ask("import", share, "from-share", "--wait"), "/progress/copied")).isEqualTo(2);
+            assertThat(objects(after.ask("bucket", "import", share, "from-share", "--wait"), "/progress/copied")).isEqualTo(2);
             assertThat(objects(after.ask(fromS3), "/progress/copied")).isEqualTo(2);
-            assertThat(after.run("lost").out()).contains("no object is lost");
+            assertThat(after.run("object", "lost").out()).contains("no object is lost");
         }
     }
 
@@ -457,7 +457,7 @@ class FolderImportIT {
                 request -> request.bucket("uploaded").key("photo").metadata(Map.of("mtime", "1425445567.123456789")),
                 RequestBody.fromBytes(bytes("photo", 100)));
 
-        operator.ask("import", share, "uploaded", "--wait");
+        operator.ask("bucket", "import", share, "uploaded", "--wait");
 
         assertThat(s3.listObjectsV2(request -> request.bucket("uploaded")).contents().getFirst().lastModified())
                 .isEqualTo(OLD.truncatedTo(ChronoUnit.MILLIS));
@@ -472,9 +472,9 @@ class FolderImportIT {
                         .rules(LifecycleRule.builder().id("year").status("Enabled").filter(filter -> filter.prefix(""))
                                 .expiration(expiration -> expiration.days(365)).build())));
 
-        assertThat(operator.refusal("import", share, "expiring", "--wait")).contains("would DELETE 1 object", "--yes");
+        assertThat(operator.refusal("bucket", "import", share, "expiring", "--wait")).contains("would DELETE 1 object", "--yes");
         assertThat(s3.listObjectsV2(request -> request.bucket("expiring")).contents()).isEmpty();
-        assertThat(objects(operator.ask("import", share, "expiring", "--wait", "--yes"), "/plan/expires")).isOne();
+        assertThat(objects(operator.ask("bucket", "import", share, "expiring", "--wait", "--yes"), "/plan/expires")).isOne();
     }
 
     @Test
@@ -484,20 +484,21 @@ class FolderImportIT {
         }
         s3.createBucket(request -> request.bucket("killed"));
         s3.putBucketVersioning(request -> request.bucket("killed").versioningConfiguration(it -> it.status("Enabled")));
-        String id = id(operator.ask("import", share, "killed", "--rate", "50KB"));
+        String id = id(operator.ask("bucket", "import", share, "killed", "--rate", "50KB"));
         operator.await(id, job -> objects(job, "/progress/copied") > 0);
-        assertThat(id(operator.ask("import", share, "killed"))).as("the same command again").isEqualTo(id);
-        assertThat(operator.ask("transfers", "pause", id).get("state").asText()).isEqualTo("paused");
-        long paused = objects(operator.ask("transfers", "resume", id), "/progress/copied");
+        assertThat(id(operator.ask("bucket", "import", share, "killed"))).as("the same command again").isEqualTo(id);
+        assertThat(operator.ask("job", "pause", id).get("state").asText()).isEqualTo("paused");
+        operator.ask("job", "resume", id);
+        long paused = objects(operator.transfer(id), "/progress/copied");
         assertThat(objects(operator.await(id, job -> objects(job, "/progress/copied") > paused), "/progress/copied"))
                 .isLessThan(200);
 
         appliance.kill();
         stop();
         connect();
-        operator.ask("transfers", "rate", id, "0");
+        operator.ask("job", "limit", id, "default");
 
-        JsonNode job = operator.ask("transfers", "show", id, "--wait");
+        JsonNode job = operator.awaitExit(0, id);
         assertThat(objects(job, "/progress/copied")).isEqualTo(200);
         assertThat(objects(job, "/report/identical")).isEqualTo(200);
         assertThat(s3.listObjectVersions(request -> request.bucket("killed")).versions()).hasSize(200);
@@ -509,14 +510,14 @@ class FolderImportIT {
         for (int i = 0; i < 100; i++) {
             oldFile(mount, "f" + i, 10_000);
         }
-        String id = id(operator.ask("import", mount, "unmounted", "--rate", "20KB"));
+        String id = id(operator.ask("bucket", "import", mount, "unmounted", "--rate", "20KB"));
         sh(share, "mv mount away; mkdir mount");
-        operator.ask("transfers", "rate", id, "0");
+        operator.ask("job", "limit", id, "default");
         operator.await(id, job -> job.get("problem").asText().contains("mount it again"));
 
         sh(share, "rmdir mount; mv away mount");
 
-        JsonNode job = operator.ask("transfers", "show", id, "--wait");
+        JsonNode job = operator.awaitExit(0, id);
         assertThat(objects(job, "/report/identical")).isEqualTo(100);
         assertThat(operator.findings(job)).isEmpty();
     }
@@ -535,7 +536,7 @@ class FolderImportIT {
             }
         });
         try {
-            assertThat(operator.findings(operator.exits(4, "import", share, "busy", "--rate", "200KB", "--wait")))
+            assertThat(operator.findings(operator.exits(4, "bucket", "import", share, "busy", "--rate", "200KB", "--wait")))
                     .containsExactly("unstable busy", "missing busy");
         } finally {
             done.set(true);
@@ -550,18 +551,18 @@ class FolderImportIT {
         oldFile(share, "secret", 10);
         Path link = Files.createSymbolicLink(home.resolve("allowed/link"), share);
         String token = Files.readString(launch.data().resolve("admin-token")).strip();
-        String author = operator.ask("admin-key", "create", "anna", "--role", "author").get("token").asText();
+        String author = operator.ask("key", "admin", "create", "anna", "--role", "author").get("token").asText();
 
-        assertThat(remote(author, "import", allowed, "remote").err()).contains("operator");
+        assertThat(remote(author, "bucket", "import", allowed, "remote").err()).contains("operator");
         for (Object outside : new Object[]{share, link, allowed + "/../..", home.resolve("allowed-too")}) {
-            assertThat(remote(token, "import", outside, "remote").err()).contains("import.folders");
+            assertThat(remote(token, "bucket", "import", outside, "remote").err()).contains("import.folders");
         }
-        assertThat(remote(token, "import", allowed, "remote", "--wait").code()).isZero();
-        assertThat(remote(token, "export", "remote", allowed).err()).contains("export.folders");
-        assertThat(remote(token, "export", "remote", home.resolve("restored/new"), "--wait").code()).isZero();
+        assertThat(remote(token, "bucket", "import", allowed, "remote", "--wait").code()).isZero();
+        assertThat(remote(token, "bucket", "export", "remote", allowed).err()).contains("export.folders");
+        assertThat(remote(token, "bucket", "export", "remote", home.resolve("restored/new"), "--wait").code()).isZero();
         assertThat(home.resolve("restored/new/file")).hasSize(10);
-        assertThat(operator.refusal("import", launch.data(), "remote")).contains("data directory");
-        assertThat(operator.findings(operator.ask("import", home, "home", "--wait"))).contains("own-folder data/",
+        assertThat(operator.refusal("bucket", "import", launch.data(), "remote")).contains("data directory");
+        assertThat(operator.findings(operator.ask("bucket", "import", home, "home", "--wait"))).contains("own-folder data/",
                 "own-folder cold/");
         assertThat(s3.listObjectsV2(request -> request.bucket("home")).contents()).extracting(S3Object::key)
                 .contains("allowed/share/file").noneMatch(key -> key.contains("master.key"));
@@ -637,7 +638,7 @@ class FolderImportIT {
         }
         Files.writeString(folder.resolve("edited"), "newer");
 
-        JsonNode job = operator.exits(4, "export", "keys", folder, "--wait");
+        JsonNode job = operator.exits(4, "bucket", "export", "keys", folder, "--wait");
 
         assertThat(operator.findings(job)).contains("bad-name ../up", "bad-name a//b", "bad-name " + "x".repeat(300),
                 "unwritable there/in", "newer edited");
@@ -653,9 +654,9 @@ class FolderImportIT {
             oldFile(share, name, 10);
         }
         sh(share, "touch -a busy");
-        operator.ask("import", share, "read", "--wait");
+        operator.ask("bucket", "import", share, "read", "--wait");
         sh(share, "touch -a later");
-        operator.ask("import", share, "read", "--wait");
+        operator.ask("bucket", "import", share, "read", "--wait");
         operator.apply("read", "{ name: unread, when: object.idle > days(90), then: { tier: cold } }");
 
         operator.ask("policy", "run", "read", "--wait");
@@ -663,34 +664,34 @@ class FolderImportIT {
         assertThat(s3.listObjectsV2(request -> request.bucket("read")).contents())
                 .filteredOn(object -> !object.storageClassAsString().equals("STANDARD")).extracting(S3Object::key)
                 .containsExactly("idle");
-        assertThat(objects(operator.ask("import", share, "read/again", "--plan"), "/plan/moves")).isOne();
+        assertThat(objects(operator.ask("bucket", "import", share, "read/again", "--plan"), "/plan/moves")).isOne();
     }
 
     @Test
     void thePlanNamesLocks() throws Exception {
         Files.createLink(share.resolve("twin"), oldFile(share, "2015/invoice", 10));
-        assertThat(operator.refusal("import", share, "records", "--retain-from-mtime"))
+        assertThat(operator.refusal("bucket", "import", share, "records", "--retain-from-mtime"))
                 .contains("needs a default retention");
         s3.createBucket(request -> request.bucket("records").objectLockEnabledForBucket(true));
         s3.putObjectLockConfiguration(
                 request -> request.bucket("records").objectLockConfiguration(lock -> lock.objectLockEnabled("Enabled")
                         .rule(rule -> rule.defaultRetention(retention -> retention.mode("COMPLIANCE").years(50)))));
 
-        assertThat(operator.refusal("import", share, "records/today", "--wait")).contains("compliance mode", "--yes");
-        JsonNode script = operator.ask("import", share, "records/today", "--wait", "--yes");
+        assertThat(operator.refusal("bucket", "import", share, "records/today", "--wait")).contains("compliance mode", "--yes");
+        JsonNode script = operator.ask("bucket", "import", share, "records/today", "--wait", "--yes");
         assertThat(script.at("/plan/locks").asText()).contains("LOCK 2 objects in compliance mode",
                 "--retain-from-mtime");
         assertThat(operator.findings(script)).isEmpty();
 
-        assertThat(operator.refusal("import", share, "records", "--retain-from-mtime")).contains("until 2065-03-04",
+        assertThat(operator.refusal("bucket", "import", share, "records", "--retain-from-mtime")).contains("until 2065-03-04",
                 "--yes");
-        operator.ask("import", share, "records", "--retain-from-mtime", "--yes", "--wait");
+        operator.ask("bucket", "import", share, "records", "--retain-from-mtime", "--yes", "--wait");
         assertThat(s3.headObject(request -> request.bucket("records").key("twin")).objectLockRetainUntilDate())
                 .isEqualTo("2065-03-04T05:06:07.123Z");
 
         operator.apply("records",
                 "{ name: keep, when: object.size > 0, then: { retain: { mode: compliance, until: object.created + years(60) } } }");
-        assertThat(operator.refusal("import", share, "records/ruled")).contains("rules in force will LOCK 2 objects",
+        assertThat(operator.refusal("bucket", "import", share, "records/ruled")).contains("rules in force will LOCK 2 objects",
                 "2075-03-04");
     }
 
@@ -699,7 +700,7 @@ class FolderImportIT {
         s3.createBucket(request -> request.bucket("foreign"));
         ForeignTree.store(s3, "foreign", "");
 
-        operator.ask("export", "foreign", out, "--wait", "--checksum");
+        operator.ask("bucket", "export", "foreign", out, "--wait", "--checksum");
 
         ForeignTree.verify(out);
     }
@@ -712,19 +713,19 @@ class FolderImportIT {
         }
         sh(share, "find . -type f -exec touch -a -d 2020-01-01 {} +");
 
-        assertThat(objects(operator.askWithin(appliance, files, 5, "import", share, "batches", "--wait"),
+        assertThat(objects(operator.askWithin(appliance, files, 5, "bucket", "import", share, "batches", "--wait"),
                 "/progress/copied"))
                 .isEqualTo(files);
-        assertThat(objects(operator.askWithin(appliance, files, 5, "import", share, "batches", "--wait"),
+        assertThat(objects(operator.askWithin(appliance, files, 5, "bucket", "import", share, "batches", "--wait"),
                 "/report/identical"))
                 .isEqualTo(files);
 
         operator.apply("batches", "{ name: old, when: object.age > days(730), then: { tier: cold } }");
         operator.askWithin(appliance, files, 5, "policy", "run", "batches", "--wait");
         assertThat(localObjects("batches")).isZero();
-        operator.askWithin(appliance, files, 5, "export", "batches", out, "--wait");
+        operator.askWithin(appliance, files, 5, "bucket", "export", "batches", out, "--wait");
         sh(share, "diff -r . '" + out + "'");
-        operator.askWithin(appliance, files, 12, "recall", "batches", "--prefix=", "--wait", "--yes");
+        operator.askWithin(appliance, files, 12, "object", "recall", "batches", "--prefix=", "--wait", "--yes");
         assertThat(localObjects("batches")).isEqualTo(files);
     }
 
@@ -739,7 +740,7 @@ class FolderImportIT {
         sh(share, "truncate -s 220M 1 2 3 4 5; echo rest > 6; touch -d 2015-01-01 *");
         operator.apply("flowing", "{ name: old, when: object.age > days(730), then: { tier: cold } }");
 
-        operator.ask("import", share, "flowing", "--wait");
+        operator.ask("bucket", "import", share, "flowing", "--wait");
 
         Poll.awaitThat("all objects in the target", Operator.SOON,
                 () -> s3.listObjectsV2(request -> request.bucket("flowing")).contents().stream()

@@ -43,8 +43,8 @@ class ImportInTroubleIT {
             Operator operator = new Operator(launch.data());
             try (ApplianceProcess appliance = ApplianceProcess.start(launch);
                     S3Client s3 = Operator.s3(appliance.s3(), ApplianceCredentials.of(launch.data()))) {
-                assertThat(operator.refusal("import", share, "large")).contains("the local disks can take");
-                String id = id(operator.ask("import", share, "large", "--yes"));
+                assertThat(operator.refusal("bucket", "import", share, "large")).contains("the local disks can take");
+                String id = id(operator.ask("bucket", "import", share, "large", "--yes"));
                 operator.await(id, job -> job.get("problem").asText().contains("no policy moves"));
                 Poll.awaitThat("the alarm", Duration.ofMinutes(1),
                         () -> operator.ask("status").toString().contains("transfer " + id));
@@ -80,14 +80,14 @@ class ImportInTroubleIT {
         Operator operator = new Operator(launch.data());
         try (ApplianceProcess _ = ApplianceProcess
                 .start(root ? launch.startedBy("setpriv", "--bounding-set=-dac_override,-dac_read_search") : launch)) {
-            JsonNode job = operator.exits(4, "import", share, "partly", "--wait");
+            JsonNode job = operator.exits(4, "bucket", "import", share, "partly", "--wait");
             assertThat(operator.findings(job)).containsExactly("unreadable closed", "unreadable shut",
                     "missing closed");
             assertThat(objects(job, "/report/identical")).isOne();
 
             // A folder that is more private than the root would be stored as a third object.
             sh(share, "chmod --reference=. closed shut");
-            assertThat(objects(operator.ask("import", share, "partly", "--wait"), "/progress/copied")).isEqualTo(2);
+            assertThat(objects(operator.ask("bucket", "import", share, "partly", "--wait"), "/progress/copied")).isEqualTo(2);
         }
     }
 
@@ -104,14 +104,14 @@ class ImportInTroubleIT {
                     secondary.ask("site", "invite").get("token").asText());
             primary.ask("site", "replicate", "--buckets", "*");
 
-            primary.ask("import", share, "both", "--wait");
+            primary.ask("bucket", "import", share, "both", "--wait");
 
             assertThat(primary.ask("site", "verify").get("equal").asBoolean()).isTrue();
             assertThat(there.listObjectsV2(request -> request.bucket("both")).contents().getFirst().lastModified())
                     .isEqualTo(OLD.truncatedTo(ChronoUnit.MILLIS));
-            secondary.ask("export", "both", folder.resolve("out"), "--wait");
+            secondary.ask("bucket", "export", "both", folder.resolve("out"), "--wait");
             assertThat(folder.resolve("out/file")).hasSameBinaryContentAs(share.resolve("file"));
-            assertThat(secondary.refusal("import", share, "here", "--wait")).contains("read only");
+            assertThat(secondary.refusal("bucket", "import", share, "here", "--wait")).contains("read only");
         }
     }
 }

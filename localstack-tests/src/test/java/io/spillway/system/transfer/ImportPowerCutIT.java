@@ -43,7 +43,7 @@ class ImportPowerCutIT {
             try (ApplianceProcess appliance = ApplianceProcess.start(launch);
                     S3Client s3 = Operator.s3(appliance.s3(), ApplianceCredentials.of(launch.data()))) {
                 s3.createBucket(request -> request.bucket("kept"));
-                id = id(operator.ask("import", share, "kept", "--yes"));
+                id = id(operator.ask("bucket", "import", share, "kept", "--yes"));
                 Poll.awaitThat("committed files", Operator.SOON,
                         () -> s3.listObjectsV2(request -> request.bucket("kept").maxKeys(FILES / 3)).isTruncated());
                 disk.cutPower();
@@ -74,8 +74,8 @@ class ImportPowerCutIT {
         Operator operator = new Operator(launch.data());
         try (LoopDisk disk = LoopDisk.make(kind, folder, 2L << 30);
                 RunningAppliance _ = EmbeddedAppliance.start(launch)) {
-            operator.ask("import", share, "kept", "--wait");
-            operator.ask("export", "kept/", disk.mountPoint(), "--wait");
+            operator.ask("bucket", "import", share, "kept", "--wait");
+            operator.ask("bucket", "export", "kept/", disk.mountPoint(), "--wait");
 
             disk.cutPower();
             disk.mountAgain();

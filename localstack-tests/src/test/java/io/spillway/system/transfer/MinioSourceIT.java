@@ -26,7 +26,7 @@ class MinioSourceIT extends RealSourceContract {
 
             assertThat(
                     operator.findings(
-                            operator.exits(4, "import", "s3://open", "open", "--endpoint", endpoint(), "--wait")))
+                            operator.exits(4, "bucket", "import", "s3://open", "open", "--endpoint", endpoint(), "--wait")))
                     .containsExactly("withheld a");
         }
     }
@@ -48,7 +48,7 @@ class MinioSourceIT extends RealSourceContract {
                        "Resource": "arn:aws:s3:::partly/b"}]}"""));
 
             assertThat(operator.findings(
-                    operator.exits(4, "import", "s3://partly", "partly", "--endpoint", endpoint(), "--wait")))
+                    operator.exits(4, "bucket", "import", "s3://partly", "partly", "--endpoint", endpoint(), "--wait")))
                     .containsExactly("withheld b");
         }
     }

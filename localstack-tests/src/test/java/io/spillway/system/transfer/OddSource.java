@@ -68,7 +68,7 @@ final class OddSource implements AutoCloseable {
     }
 
     Object[] command(String bucket, Object... more) {
-        return Stream.concat(Stream.of("import", "s3://odd", bucket, "--endpoint",
+        return Stream.concat(Stream.of("bucket", "import", "s3://odd", bucket, "--endpoint",
                 "http://127.0.0.1:" + server.getAddress().getPort()), Stream.of(more)).toArray();
     }
 

@@ -114,7 +114,7 @@ class OffloadIT {
         assertThat(offload("large", "--checksum").at("/plan/notes").toString()).contains("an offload makes none");
 
         assertOnlyInTarget("large", "film");
-        operator.ask("recall", "large", "--prefix=", "--wait", "--yes");
+        operator.ask("object", "recall", "large", "--prefix=", "--wait", "--yes");
         assertThat(operator.findings(operator.exits(4, "bucket", "offload", share, "large", "--wait")))
                 .containsExactly("not-in-target film");
     }

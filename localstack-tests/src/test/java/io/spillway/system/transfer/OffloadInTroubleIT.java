@@ -91,12 +91,12 @@ class OffloadInTroubleIT {
                 appliance.kill();
             }
             try (ApplianceProcess appliance = ApplianceProcess.start(launch)) {
-                JsonNode done = operator.ask("transfers", "show", id, "--wait");
+                JsonNode done = operator.awaitExit(0, id);
                 assertThat(objects(done, "/report/identical")).isEqualTo(2021);
                 assertThat(done.requiredAt("/report/identical/bytes").asLong()).isGreaterThan(20 * diskBytes);
                 appliance.kill();
             }
-            CommandProcess restore = restored.run("restore", "--from", "cold", "--type", "directory", "--path",
+            CommandProcess restore = restored.run("backup", "restore", "--from", "cold", "--type", "directory", "--path",
                     folder.resolve("cold"),
                     "--master-key", launch.data().resolve("master.key"), "--yes");
             assertThat(restore.code()).as(restore.out() + restore.err()).isZero();
@@ -122,7 +122,7 @@ class OffloadInTroubleIT {
                 sh(share, "cat file > /dev/null");
                 Files.move(folder.resolve("away"), folder.resolve("cold"));
                 operator.run("target", "probe", "cold");
-                assertThat(operator.ask("transfers", "show", id, "--wait").at("/report/identical/bytes").asLong())
+                assertThat(operator.awaitExit(0, id).at("/report/identical/bytes").asLong())
                         .isEqualTo(2000);
             }
 

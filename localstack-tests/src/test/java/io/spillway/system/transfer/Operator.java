@@ -24,6 +24,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.appliance.RunningAppliance;
+import io.spillway.system.command.AdminApi;
 import io.spillway.system.command.CommandProcess;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.regions.Region;
@@ -67,7 +68,7 @@ public record Operator(Path data) {
         JsonNode answer = ask(command);
         for (String name : limits.keySet()) {
             assertThat((metric(appliance, name) - before.get(name)) / objects)
-                    .as("%s for each object of %s", name, command[0])
+                    .as("%s for each object of %s", name, List.of(command))
                     .isLessThan(limits.get(name));
         }
         return answer;
@@ -93,14 +94,25 @@ public record Operator(Path data) {
 
     /** Polls a transfer until the condition holds. */
     JsonNode await(String id, Predicate<JsonNode> condition) throws IOException {
-        Poll.awaitThat("a state of transfer " + id, SOON, () -> condition.test(ask("transfers", "show", id)));
-        return ask("transfers", "show", id);
+        Poll.awaitThat("a state of transfer " + id, SOON, () -> condition.test(transfer(id)));
+        return transfer(id);
+    }
+
+    /** Waits for the end of a transfer, which must give this exit code, and returns the transfer. */
+    JsonNode awaitExit(int code, String id) {
+        exits(code, "job", "wait", id);
+        return transfer(id);
+    }
+
+    /** Returns the plan, progress and report of a transfer. */
+    JsonNode transfer(String id) {
+        return new AdminApi(data).get("/v1/transfers/" + id);
     }
 
     /** Kind and name of each finding. */
     List<String> findings(JsonNode job) {
         List<String> findings = new ArrayList<>();
-        ask("transfers", "findings", id(job))
+        ask("job", "findings", id(job))
                 .forEach(finding -> findings.add(finding.get("kind").asText() + " " + finding.get("name").asText()));
         return findings;
     }

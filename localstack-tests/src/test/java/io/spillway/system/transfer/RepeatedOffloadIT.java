@@ -188,11 +188,11 @@ class RepeatedOffloadIT {
                     other.resolve("cold"));
             first.apply("archive", OLD);
             first.ask(offload);
-            first.ask("backup", "--to", "cold");
+            first.ask("backup", "create", "--to", "cold");
         }
         apply(Change.HIDDEN_REWRITE, "archive", names.getFirst());
         Operator second = new Operator(other.resolve("second"));
-        CommandProcess restore = CommandProcess.within("restore", "--from", "cold", "--type", "directory", "--path",
+        CommandProcess restore = CommandProcess.within("backup", "restore", "--from", "cold", "--type", "directory", "--path",
                 other.resolve("cold"), "--yes", "--data", second.data());
         assertThat(restore.out()).as(restore.err()).contains("restored from target cold");
 

@@ -84,7 +84,7 @@ abstract class S3ImportContract {
                 "[default]\naws_access_key_id = %s\naws_secret_access_key = %s\n"
                         .formatted(credentials().accessKeyId(), credentials().secretAccessKey()));
         return Stream.concat(
-                Stream.of("import", "s3://" + from, to, "--endpoint", endpoint(), "--credentials", file, "--region",
+                Stream.of("bucket", "import", "s3://" + from, to, "--endpoint", endpoint(), "--credentials", file, "--region",
                         region()),
                 Stream.of(more)).toArray();
     }
@@ -182,16 +182,16 @@ abstract class S3ImportContract {
             }
             String id = id(operator.ask(command("many", "many", "--rate", "2KB")));
             operator.await(id, job -> job.at("/progress/done/bytes").asLong() > 3000);
-            assertThat(operator.run("master-key", "renew").code()).isZero();
+            assertThat(operator.run("key", "master", "rotate").code()).isZero();
 
             appliance.kill();
             assertThat(appliance.output() + Operator.sh(launch.data(), "grep -rlaF -e '%s' . || true"
                     .formatted(credentials().secretAccessKey()))).doesNotContain(credentials().secretAccessKey(), "./");
             stopDestination();
             startDestination();
-            operator.ask("transfers", "rate", id, "0");
+            operator.ask("job", "limit", id, "default");
 
-            assertThat(objects(operator.ask("transfers", "show", id, "--wait"), "/report/identical")).isEqualTo(1020);
+            assertThat(objects(operator.awaitExit(0, id), "/report/identical")).isEqualTo(1020);
             assertThat(versions(copy, "many").stream().map(S3ImportContract::identity))
                     .containsExactlyElementsOf(
                             versions(source, "many").stream().map(S3ImportContract::identity).toList());

@@ -474,7 +474,7 @@ class SmbShareIT {
         sh(folder, "timeout 120 sh -c 'until find large -atime -1 | grep -q .; do sleep 0.05; done'");
         samba.stop();
         sh(folder, "touch -a -d 2015-01-01 large");
-        operator.ask("transfers", "rate", id, "0");
+        operator.ask("job", "limit", id, "default");
         operator.await(id, job -> job.toString().contains("check the"));
         samba.start();
 

@@ -57,9 +57,9 @@ class SpillwaySourceIT extends S3ImportContract {
         Path wrong = Files.writeString(home.resolve("wrong"),
                 "aws_access_key_id = NOBODY\naws_secret_access_key = hush\n");
 
-        assertThat(operator.refusal("import", "s3://any", "never", "--endpoint", endpoint(), "--credentials", wrong))
+        assertThat(operator.refusal("bucket", "import", "s3://any", "never", "--endpoint", endpoint(), "--credentials", wrong))
                 .contains("InvalidAccessKeyId", "--credentials").doesNotContain("hush");
-        assertThat(operator.refusal("import", "s3://any", "never", "--endpoint", endpoint()))
+        assertThat(operator.refusal("bucket", "import", "s3://any", "never", "--endpoint", endpoint()))
                 .contains("--credentials FILE");
         assertThat(copy.listBuckets().buckets()).noneMatch(bucket -> bucket.name().equals("never"));
     }
@@ -69,7 +69,7 @@ class SpillwaySourceIT extends S3ImportContract {
         copy.createBucket(request -> request.bucket("loop"));
         put(copy, "loop", "a", "text");
 
-        assertThat(operator.refusal("import", "s3://loop", "loop/inner", "--endpoint", appliance.s3(), "--credentials",
+        assertThat(operator.refusal("bucket", "import", "s3://loop", "loop/inner", "--endpoint", appliance.s3(), "--credentials",
                 ApplianceCredentials.file(launch.data()))).contains("inside");
     }
 
@@ -129,7 +129,7 @@ class SpillwaySourceIT extends S3ImportContract {
                     .isNull();
 
             Path out = home.resolve("verified");
-            assertThat(objects(operator.ask("export", "verified", out, "--checksum", "--wait"), "/report/identical"))
+            assertThat(objects(operator.ask("bucket", "export", "verified", out, "--checksum", "--wait"), "/report/identical"))
                     .isEqualTo(5);
         }
     }
@@ -143,7 +143,7 @@ class SpillwaySourceIT extends S3ImportContract {
             operator.await(id, job -> job.get("problem").asText().contains("does not answer"));
             source.versions.forEach(version -> version.status = 200);
 
-            assertThat(objects(operator.ask("transfers", "show", id, "--wait"), "/report/identical")).isEqualTo(5);
+            assertThat(objects(operator.awaitExit(0, id), "/report/identical")).isEqualTo(5);
         }
     }
 
@@ -158,11 +158,11 @@ class SpillwaySourceIT extends S3ImportContract {
             String id = Operator.id(operator.ask(source.command("paused")));
             operator.await(id, _ -> held.getNumberOfDependents() > 0);
 
-            operator.ask("transfers", "pause", id);
+            operator.ask("job", "pause", id);
             held.complete(null);
-            operator.ask("transfers", "resume", id);
+            operator.ask("job", "resume", id);
 
-            assertThat(operator.findings(operator.exits(4, "transfers", "show", id, "--wait")))
+            assertThat(operator.findings(operator.awaitExit(4, id)))
                     .containsExactly("unverified a");
         }
     }
@@ -257,7 +257,7 @@ class SpillwaySourceIT extends S3ImportContract {
 
             source.putBucketPolicy(request -> request.bucket("open").policy(listAndGet("open")));
             assertThat(operator
-                    .run("import", "s3://open", "public", "--endpoint", endpoint(), "--wait", "--accept", "withheld")
+                    .run("bucket", "import", "s3://open", "public", "--endpoint", endpoint(), "--wait", "--accept", "withheld")
                     .out())
                     .contains("matches the source, except", "older versions", "s3:GetObjectTagging");
             assertThat(text("public", "shared")).isEqualTo("a");
