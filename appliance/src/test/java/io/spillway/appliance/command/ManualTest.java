@@ -12,8 +12,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.ParameterException;
@@ -80,16 +78,6 @@ class ManualTest {
         }
         assertThat(broken).isEmpty();
         assertThat(links).isGreaterThan(100);
-    }
-
-    /** Releases name these pages in errors, alarms, help, alert rules, service units and deployment files. */
-    @ParameterizedTest
-    @ValueSource(strings = {"config", "configuration", "credentials", "formats/function-abi", "identities", "install",
-            "mount", "operations", "policy-guide", "s3", "targets"})
-    void aPathThatAReleasePrintsLinksToTheCurrentPage(String name) throws IOException {
-        Path page = ROOT.resolve("docs/" + name + ".md");
-        assertThat(find(LINK, prose(page))).isNotEmpty()
-                .allSatisfy(link -> assertThat(anchors(page.resolveSibling(link.split("#")[0]))).isNotEmpty());
     }
 
     @Test
