@@ -29,8 +29,8 @@ class QualifyTest(unittest.TestCase):
         self.root = Path(tempfile.mkdtemp())
         self.addCleanup(shutil.rmtree, self.root)
         for name, script in {"mvnw": MAVEN, ".ci/long": "exec ./mvnw", ".ci/old-tests": "", "spillway": "git remote -v | grep git://",
-                             "bench/run.sh": 'echo "${SOAK:-passed}: heap"'}.items():
-            (self.root / name).parent.mkdir(exist_ok=True)
+                             "localstack-tests/bench/run.sh": 'echo "${SOAK:-passed}: heap"'}.items():
+            (self.root / name).parent.mkdir(parents=True, exist_ok=True)
             (self.root / name).write_text(f"#!/bin/sh\n{script}\n")
             (self.root / name).chmod(0o755)
         shutil.copy(Path(__file__).with_name("qualify"), self.root / ".ci")
@@ -94,7 +94,6 @@ class QualifyTest(unittest.TestCase):
 
     def test_a_changed_benchmark_outdates_the_soak_but_no_profile(self) -> None:
         self.qualify("sso", "soak")
-        (self.root / "localstack-tests/bench").mkdir(parents=True)
         (self.root / "localstack-tests/bench/run.sh").write_text("")
         self.commit()
         table = self.qualify("--table")

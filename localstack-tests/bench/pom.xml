@@ -38,7 +38,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- bench/run.sh starts the generator from target/lib and the module's jar. -->
+        <!-- localstack-tests/bench/run.sh starts the generator from target/lib and the module's jar. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

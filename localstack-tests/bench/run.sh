@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Measures the packaged appliance on this machine: bench/target/measurements.md for people, .csv for machines.
-#   bench/run.sh [--rounds N] [--seconds S] [--only PART,...] [--objects N] [--large SIZE]
-# "bench/run.sh --help" names every option. It builds what is missing, listens on loopback only and stops by itself.
-#   BENCH_WORK   the folder on the disk to measure (default bench/target/work)
+# Measures the packaged appliance on this machine: localstack-tests/bench/target/measurements.md for people, .csv for machines.
+#   localstack-tests/bench/run.sh [--rounds N] [--seconds S] [--only PART,...] [--objects N] [--large SIZE]
+# "localstack-tests/bench/run.sh --help" names every option. It builds what is missing, listens on loopback only and stops by itself.
+#   BENCH_WORK   the folder on the disk to measure (default localstack-tests/bench/target/work)
 #   JAVA_HOME    the JDK 25, where several are installed
 set -euo pipefail
 cd -P "$(dirname "$0")/../.."
@@ -10,7 +10,7 @@ cd -P "$(dirname "$0")/../.."
 # A training in the background would disturb the first measurement.
 export SPILLWAY_BUILD=${SPILLWAY_BUILD:-wait}
 java=$(.mvn/find-jdk)/bin/java
-if ! compgen -G "appliance/target/spillway/lib/appliance-*.jar" >/dev/null || ! compgen -G "bench/target/bench-*.jar" >/dev/null; then
+if ! compgen -G "appliance/target/spillway/lib/appliance-*.jar" >/dev/null || ! compgen -G "localstack-tests/bench/target/bench-*.jar" >/dev/null; then
   echo "bench: building first; a few minutes" >&2
   ./mvnw -B -ntp -q -pl appliance,localstack-tests/bench -am package -Ptrain -DskipTests >&2
 fi
@@ -48,7 +48,8 @@ if [[ " $* " =~ [\ ,=](line|LINE|protect|PROTECT|shares|SHARES)[\ ,] && ! ($* ==
 fi
 if [[ " $* " =~ [\ ,=](tree|TREE|nightly|NIGHTLY|recovery|RECOVERY)[\ ,] && $* != *--restic* ]]; then provide restic=0.18.1; fi
 
-exec "${isolated[@]}" "$java" -XX:+UseSerialGC -Xmx128m -XX:MaxDirectMemorySize=512m --enable-native-access=ALL-UNNAMED -cp "bench/target/*:bench/target/lib/*" \
-  io.spillway.bench.Bench measure --launcher ./spillway --work "${BENCH_WORK:-bench/target/work}" \
-  --report bench/target/measurements --command "bench/run.sh $*" \
+exec "${isolated[@]}" "$java" -XX:+UseSerialGC -Xmx128m -XX:MaxDirectMemorySize=512m --enable-native-access=ALL-UNNAMED \
+  -cp "localstack-tests/bench/target/*:localstack-tests/bench/target/lib/*" \
+  io.spillway.bench.Bench measure --launcher ./spillway --work "${BENCH_WORK:-localstack-tests/bench/target/work}" \
+  --report localstack-tests/bench/target/measurements --command "localstack-tests/bench/run.sh $*" \
   --label "$(git describe --always --dirty 2>/dev/null || echo unknown)" "$@"

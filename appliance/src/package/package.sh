@@ -63,7 +63,7 @@ if tools=$("$sources/tools.sh"); then
             licenses: [{expression: "GPL-2.0-only WITH Classpath-exception-2.0"}]}]' \
         "$target/bom.json" >"$target/spillway-$semver.cdx.json"
     "$sources/image/build.sh" "$semver" "$work" "$target"
-    "$tools/helm" package "$top/deploy/helm/spillway" --version "$semver" --app-version "$semver" --destination "$target" >/dev/null
+    "$tools/helm" package "$top/appliance/deploy/helm/spillway" --version "$semver" --app-version "$semver" --destination "$target" >/dev/null
 else
     echo "package.sh: skipped the .rpm, the image, the chart and the SBOM; the archive is complete" >&2
 fi

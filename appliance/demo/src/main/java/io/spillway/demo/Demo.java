@@ -126,7 +126,7 @@ public final class Demo implements Callable<Integer> {
     /** Checks the source before it replaces the files of an earlier demo. */
     private Tour prepareTour(Children children) throws Exception {
         if (functions) {
-            Path examples = checkout().resolve("functions/examples/wasm");
+            Path examples = checkout().resolve("core-cluster/functions/examples/wasm");
             Terminal terminal = openFolder();
             return new FunctionsTour(terminal, singleNode(terminal, children), examples);
         }

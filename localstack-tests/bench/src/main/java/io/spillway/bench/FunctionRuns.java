@@ -93,7 +93,7 @@ record FunctionRuns(Testbed bed) implements Scenario {
             throws IOException, InterruptedException {
         S3Load s3 = appliance.load(bucket);
         s3.createBucket();
-        run(appliance, "deploy", "functions/examples/wasm/" + example + ".wasm", "--name", bucket, "--on",
+        run(appliance, "deploy", "core-cluster/functions/examples/wasm/" + example + ".wasm", "--name", bucket, "--on",
                 trigger + ":" + bucket);
         return s3;
     }

@@ -100,7 +100,7 @@ class WorkOfManyGroupsIT {
                                         .events(Event.S3_OBJECT_CREATED).build())));
             }
         }
-        ask("function", "deploy", "../functions/examples/wasm/tagger.wasm", "--name", "tagger", "--on", "created:raw-1",
+        ask("function", "deploy", "../core-cluster/functions/examples/wasm/tagger.wasm", "--name", "tagger", "--on", "created:raw-1",
                 "--on", "created:raw-2");
         Files.writeString(folder.resolve("recovery-key"), ask("target", "add", "cold", "--type", "directory", "--path",
                 folder.resolve("cold"), "--off-site").get("recoveryKey").asText());

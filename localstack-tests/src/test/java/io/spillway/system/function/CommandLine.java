@@ -21,7 +21,7 @@ public record CommandLine(List<Object> options) {
     }
 
     public static Path example(String name) {
-        return Path.of("../functions/examples/wasm", name + ".wasm");
+        return Path.of("../core-cluster/functions/examples/wasm", name + ".wasm");
     }
 
     /** An example with a custom section of this many times 16 KiB. */

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 /** Functions on GET and PUT, through boto3. */
 class RequestFunctionsIT {
-    private static final Path REDACT = Path.of("../functions/examples/wasm/redact.wasm");
+    private static final Path REDACT = Path.of("../core-cluster/functions/examples/wasm/redact.wasm");
 
     @Test
     void noRequestBypassesAFunctionAlsoRightAfterARestart(@TempDir Path folder) throws Exception {

@@ -32,7 +32,7 @@ class ChartConfigIT {
         String files = json.writeValueAsString(Map.of("appliance.yaml", header, "buckets/photos.yaml", header,
                 "targets/cold.yaml", header + "type: directory\nencryption: on\npath: " + folder.resolve("cold")));
         Process helm = new ProcessBuilder(Artifacts.tools().resolve("helm").toString(), "template",
-                "../deploy/helm/spillway",
+                "../appliance/deploy/helm/spillway",
                 "--set", Deployments.VALUES + ",image.tag=1,config.prune=true", "--set-json", "config.files=" + files,
                 "--set", "podLabels.azure\\.workload\\.identity/use=true")
                 .redirectErrorStream(true).start();

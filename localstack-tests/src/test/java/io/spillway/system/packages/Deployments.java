@@ -34,7 +34,7 @@ final class Deployments {
                 Artifacts.succeed("env", "SPILLWAY_IMAGE=localhost/spillway", "SPILLWAY_ROOT_ACCESS_KEY=" + ACCESS_KEY,
                         "SPILLWAY_ROOT_SECRET_KEY=" + SECRET_KEY, "SPILLWAY_BUCKETS=kept,spare",
                         Artifacts.tools().resolve("docker-compose"), "-f",
-                        Artifacts.TOP.resolve("deploy/compose/compose.yaml"), "config", "--format", "json"));
+                        Artifacts.TOP.resolve("appliance/deploy/compose/compose.yaml"), "config", "--format", "json"));
         List<Spec> specs = new ArrayList<>();
         for (Map.Entry<String, JsonNode> named : project.get("services").properties()) {
             JsonNode service = named.getValue();

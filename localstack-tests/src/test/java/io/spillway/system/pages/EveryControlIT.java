@@ -278,13 +278,13 @@ class EveryControlIT {
         assertThat(cli.run("policy run tidy").code()).as("the status of a run that the brake has stopped").isEqualTo(4);
         // The output of this function exceeds its limit, which leaves dead letters.
         cli.done(
-                "function deploy --name report --retries 0 --max-output 1B ../functions/examples/wasm/chargeback.wasm");
+                "function deploy --name report --retries 0 --max-output 1B ../core-cluster/functions/examples/wasm/chargeback.wasm");
         cli.run("function batch report docs --yes --wait");
         cli.done("target prices set cold --storage 0.02");
         cli.done("node folder add --free", folder.resolve("share"));
         cli.done("bucket offload --yes --wait --every 7d", folder.resolve("share"), "archive");
         for (String example : List.of("tagger", "hello")) {
-            cli.done("function deploy --name job", "../functions/examples/wasm/" + example + ".wasm");
+            cli.done("function deploy --name job", "../core-cluster/functions/examples/wasm/" + example + ".wasm");
         }
     }
 

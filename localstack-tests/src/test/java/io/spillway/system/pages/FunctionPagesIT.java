@@ -117,7 +117,7 @@ class FunctionPagesIT {
     }
 
     private static void deploy(Path data, String example) {
-        run(data, "function", "deploy", "../functions/examples/wasm/" + example + ".wasm", "--name", "job", "--retries",
+        run(data, "function", "deploy", "../core-cluster/functions/examples/wasm/" + example + ".wasm", "--name", "job", "--retries",
                 0, "--max-output", "1B");
     }
 
@@ -128,7 +128,7 @@ class FunctionPagesIT {
     }
 
     private static void deploy(Page page, String file) {
-        page.setInputFiles("[data-module]", Path.of("../functions", file));
+        page.setInputFiles("[data-module]", Path.of("../core-cluster/functions", file));
         page.click("#deploy button.main");
     }
 }
