@@ -57,7 +57,7 @@ public final class SpillwayCommand {
         return commandLineFor(List.of(), out, err, more);
     }
 
-    static CommandLine commandLineFor(List<String> words, PrintWriter out, PrintWriter err, Object... more) {
+    private static CommandLine commandLineFor(List<String> words, PrintWriter out, PrintWriter err, Object... more) {
         CommandLine line = new CommandLine(new SpillwayCommand());
         Arrays.stream(more).forEach(line::addSubcommand);
         CommandTree.addTo(line, words);

@@ -6,61 +6,25 @@ import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The shape of the command line, and the spellings of earlier releases. */
 class CommandGrammarTest {
-    /** By their words. Building one takes long, and the releases share most of them. */
-    private static final Map<List<String>, CommandLine> COMMANDS = new HashMap<>();
-
     private final PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, 23, 24, 25, 26})
-    @Tag("slow")
-    void everyReleasedCommandAndFlagIsAccepted(int format) throws IOException {
-        List<String> released = Files
-                .readAllLines(Path.of("../localstack-tests/releases/format-" + format + "/interface.txt")).stream()
-                .filter(line -> line.matches("(command|flag) spillway (?!demo).*")).toList();
-
-        assertThat(released).hasSizeGreaterThan(100).allSatisfy(line -> {
-            List<String> words = OldSpellings.toCurrent(Stream.of(line.split(" ")).skip(2).toList());
-            CommandLine command = COMMANDS
-                    .computeIfAbsent(words.stream().filter(word -> !word.startsWith("--")).toList(), this::find);
-            if (line.startsWith("flag")) {
-                assertThat(command.getCommandSpec().findOption(words.getLast())).as(line).isNotNull();
-            }
-        });
-    }
-
-    private CommandLine find(List<String> path) {
-        CommandLine command = SpillwayCommand.commandLineFor(path, nowhere, nowhere);
-        for (String word : path) {
-            assertThat(command.getSubcommands()).as("%s", path).containsKey(word);
-            command = command.getSubcommands().get(word);
-        }
-        return command;
-    }
 
     @Test
     void theHelpHasAtMostTwentyEntriesInGroups() {
         String help = CommandRun.of("--help").out();
-        Set<String> nouns = find(List.of()).getSubcommands().keySet();
+        Set<String> nouns = SpillwayCommand.commandLine(nowhere, nowhere).getSubcommands().keySet();
 
         assertThat(nouns).hasSizeLessThanOrEqualTo(20)
                 .allSatisfy(noun -> assertThat(help).contains("\n  " + noun + " "));

@@ -44,16 +44,12 @@ final class PublicInterface {
     /** @param tree a checkout that has been built */
     static SortedSet<String> of(Path tree) throws IOException, InterruptedException {
         PublicInterface found = new PublicInterface(openApi(tree.resolve("appliance/target/spillway/lib")));
-        // Earlier releases keep the generated pages directly in docs.
-        Path reference = tree.resolve(Files.isDirectory(tree.resolve("docs/reference")) ? "docs/reference" : "docs");
+        Path reference = tree.resolve("docs/reference");
         found.commands(Files.readString(reference.resolve("commands.md")));
         found.commands(Release.run(tree, "env", "SPILLWAY_BUILD=never", "./spillway", "demo", "--help"));
         ROW.matcher(Files.readString(reference.resolve("configuration.md"))).results()
                 .forEach(row -> words(row.group(1)).forEach(key -> found.lines.add("setting " + key)));
-        Path metrics = reference.resolve("metrics.md");
-        if (Files.exists(metrics)) {
-            ROW.matcher(Files.readString(metrics)).results().forEach(found::metric);
-        }
+        ROW.matcher(Files.readString(reference.resolve("metrics.md"))).results().forEach(found::metric);
         found.routes();
         return found.lines;
     }

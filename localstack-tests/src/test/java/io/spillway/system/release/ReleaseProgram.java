@@ -36,7 +36,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * A program written against a release: it fills an appliance, tiers, recalls, backs up and restores. Run by the release, it leaves the
- * fixture. Run by any build, it notes each command's exit code and JSON fields.
+ * fixture. This build runs the latest release's program, which notes each command's exit code and JSON fields.
  */
 final class ReleaseProgram {
     static final String LOCAL = "local";
@@ -58,6 +58,14 @@ final class ReleaseProgram {
     static final String HERE = "/proc/self/cwd/";
 
     private static final String OPEN_SEGMENT = "log_inprogress_";
+    /** Every release before format 26 understands these spellings, so its stored data can be recorded again. */
+    private static final Map<String, String> SPELLINGS_BEFORE_26 = Map.ofEntries(
+            Map.entry("account identity", "identity"), Map.entry("backup create", "backup"),
+            Map.entry("backup restore", "restore"), Map.entry("bucket usage", "usage"),
+            Map.entry("key admin", "admin-key"), Map.entry("key recovery", "recovery"),
+            Map.entry("object explain", "explain"), Map.entry("object lost", "lost"),
+            Map.entry("object recall", "recall"), Map.entry("--allow-private", "--inside"),
+            Map.entry("--keep-local", "--stay"));
 
     private final Release release;
     private final Path lib;
@@ -141,14 +149,11 @@ final class ReleaseProgram {
                 List.of("--from", PLAIN, "--type", "directory", "--path", HERE + "copy"));
         if (release != Release.FORMAT_1) {
             restore.addAll(List.of("--recovery-key", "recovery-key", "--trust-plain-backups", "--yes"));
-        } else if (lib.equals(PackagedAppliance.lib())) {
-            // Format 1 did not ask, and format 23 promises to: see docs/operations/upgrade.md.
-            restore.add("--yes");
         }
         Release.run(folder, "cp", "-a", PLAIN, "copy");
         // From format 25 on, a restore also takes the other targets over, which would fence the recorded node.
         Release.run(folder, "cp", "-a", targets(release).getLast(), "untouched");
-        command("restore", "restored", restore.toArray(String[]::new));
+        command("backup restore", "restored", restore.toArray(String[]::new));
         Release.run(folder, "sh", "-ec", "rm -r $0; mv untouched $0", targets(release).getLast());
     }
 
@@ -228,14 +233,14 @@ final class ReleaseProgram {
         tenant(appliance, LAB, "--account", "default", "--namespace", LAB);
         command("account quota", "data", TENANT, "--objects", "12345");
         Files.writeString(folder.resolve("admin-key"),
-                command("admin-key create", "data", "alice", "--role", "operator").get("token").asText());
+                command("key admin create", "data", "alice", "--role", "operator").get("token").asText());
         // Nothing can listen on port 0, so no alert leaves an appliance that opens the fixture.
-        execute("alert add", "chat", "http://127.0.0.1:0/alerts", "--inside", "--data", "data");
+        execute("alert add", "chat", "http://127.0.0.1:0/alerts", "--allow-private", "--data", "data");
         s3.putBucketCors(request -> request.bucket(LOCAL).corsConfiguration(
                 cors -> cors.corsRules(CORSRule.builder().allowedMethods("GET").allowedOrigins("*").build())));
         s3.putObject(request -> request.bucket(LOCAL).key("sealed").serverSideEncryption("AES256"),
                 RequestBody.fromBytes(bytes(20_000, 24)));
-        for (String words : List.of("identity list", "function list", "namespace list", "admin-key list",
+        for (String words : List.of("account identity list", "function list", "namespace list", "key admin list",
                 "alert list")) {
             command(words, "data");
         }
@@ -243,7 +248,7 @@ final class ReleaseProgram {
 
     private void useLevel25(S3Client s3) throws Exception {
         command("target prices set", "data", PLAIN, "--storage", "0.0125");
-        command("backup", "data", "--to", ENCRYPTED);
+        command("backup create", "data", "--to", ENCRYPTED);
         command("object link create", "data", LOCAL + "/chunked");
         s3.createBucket(request -> request.bucket(PROTECTED));
         Files.writeString(folder.resolve("safe.yaml"), """
@@ -311,12 +316,12 @@ final class ReleaseProgram {
         JsonNode added = command("target add", "data", ENCRYPTED, "--type", "directory", "--path", HERE + ENCRYPTED,
                 "--encryption", "on");
         Files.writeString(folder.resolve("recovery-key"), added.get("recoveryKey").asText());
-        command("recovery check", "data", "--recovery-key", "recovery-key");
+        command("key recovery check", "data", "--recovery-key", "recovery-key");
     }
 
     private void tier(S3Client s3) throws Exception {
         // This is the upgrade step for an account with server-side encryption and a plaintext target: see CHANGELOG.md.
-        boolean confirmsKeyFirst = release.format >= 24 && lib.equals(PackagedAppliance.lib());
+        boolean confirmsKeyFirst = lib.equals(PackagedAppliance.lib());
         if (confirmsKeyFirst) {
             addEncryptedTarget();
         }
@@ -343,8 +348,8 @@ final class ReleaseProgram {
             if (release == Release.FORMAT_1) {
                 command("policy run --dry-run", "data", target + ".yaml");
                 command("policy run", "data", target + ".yaml", "--wait");
-                command("recall", "data", target + "/recalled", "--wait");
-                command("recall --prefix none/", "data", target, "--wait");
+                command("object recall", "data", target + "/recalled", "--wait");
+                command("object recall --prefix none/", "data", target, "--wait");
             } else {
                 command("policy plan", "data", target + ".yaml");
                 if (target.equals(ENCRYPTED)) {
@@ -355,24 +360,24 @@ final class ReleaseProgram {
                 command("policy simulate", "data", target + ".yaml");
                 command("policy apply", "data", target + ".yaml", "--yes");
                 command("policy run", "data", target, "--wait");
-                command("recall", "data", target + "/recalled", "--wait", "--stay", "forever");
+                command("object recall", "data", target + "/recalled", "--wait", "--keep-local", "forever");
             }
             assertThat(s3.headObject(request -> request.bucket(target).key("sliced")).storageClassAsString())
                     .isNotNull();
         }
         buckets(release).forEach(bucket -> s3.deleteObject(request -> request.bucket(bucket).key("deleted")));
         for (String target : targets(release)) {
-            command("backup", "data", "--to", target);
+            command("backup create", "data", "--to", target);
         }
     }
 
     private void report() throws Exception {
-        for (String words : List.of("status", "key list", "target list", "target probe plain", "explain plain/sliced",
-                "explain local/sliced")) {
+        for (String words : List.of("status", "key list", "target list", "target probe plain", "object explain plain/sliced",
+                "object explain local/sliced")) {
             command(words, "data");
         }
         if (release != Release.FORMAT_1) {
-            for (String words : List.of("policy list", "usage", "lost")) {
+            for (String words : List.of("policy list", "bucket usage", "object lost")) {
                 command(words, "data");
             }
         }
@@ -413,14 +418,22 @@ final class ReleaseProgram {
     }
 
     private String execute(String words, String... arguments) throws Exception {
-        List<String> line = Stream.concat(Stream.of(words.split(" ", -1)), Stream.of(arguments)).toList();
-        boolean isRestore = words.equals("restore");
+        List<String> line = Stream.concat(Stream.of(spellForRelease(words).split(" ", -1)),
+                Stream.of(arguments).map(this::spellForRelease)).toList();
+        boolean isRestore = words.equals("backup restore");
         CommandProcess done = lib.equals(PackagedAppliance.lib()) && !isRestore
                 ? CommandProcess.within(line.stream().map(this::resolved).toArray())
                 : runProcess(isRestore ? PackagedAppliance.Cache.STARTUP : PackagedAppliance.Cache.COMMANDS, line);
         assertThat(done.code()).as("spillway %s said: %s", words, done.err() + done.out()).isIn(0, 4);
         transcript.add(words + " exit " + done.code());
         return done.out();
+    }
+
+    private String spellForRelease(String words) {
+        return SPELLINGS_BEFORE_26.entrySet().stream()
+                .filter(spelling -> release.format < 26 && words.startsWith(spelling.getKey()))
+                .map(spelling -> spelling.getValue() + words.substring(spelling.getKey().length())).findFirst()
+                .orElse(words);
     }
 
     /** A command in this process has another working directory. */

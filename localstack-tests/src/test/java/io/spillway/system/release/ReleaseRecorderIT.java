@@ -23,8 +23,10 @@ class ReleaseRecorderIT {
 
         Files.createDirectories(release.fixture(""));
         Files.write(release.fixture("objects.txt"), program.objects());
-        Files.write(release.fixture("answers.txt"), program.transcript());
-        Files.write(release.fixture("interface.txt"), PublicInterface.of(release.tree()));
+        if (release == Release.latest()) {
+            Files.write(release.fixture("answers.txt"), program.transcript());
+            Files.write(release.fixture("interface.txt"), PublicInterface.of(release.tree()));
+        }
         Release.run(folder, "tar", "--xattrs", "--sparse", "--owner=0", "--group=0", "--numeric-owner",
                 "--exclude=./copy",
                 "--exclude=./restored", "--exclude=./err", "--exclude=./data/native",
