@@ -168,7 +168,7 @@ final class CommandTree {
     private record HelpSection(String title, List<Branch> nouns) {}
 
     /** A command, and those below it that have classes of their own. */
-    record Branch(String name, Supplier<Object> command, List<Branch> below) {
+    private record Branch(String name, Supplier<Object> command, List<Branch> below) {
         Branch(String name, Supplier<Object> command, Branch... below) {
             this(name, command, List.of(below));
         }
@@ -190,7 +190,7 @@ final class CommandTree {
      */
     static void addTo(CommandLine root, List<String> words) {
         List<Branch> nouns = SECTIONS.stream().flatMap(section -> section.nouns.stream()).toList();
-        add(root, findBranch(OldSpellings.LEGACY_COMMANDS, words).map(List::of).orElse(nouns), words);
+        add(root, nouns, words);
         root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandTree::groupedHelp);
     }
 

@@ -20,12 +20,12 @@ final class EmptyArguments implements IExecutionStrategy {
     private static final Set<String> NON_DESTRUCTIVE_COMMANDS = Set.of("access", "alert", "audit", "check", "convert",
             "diff",
             "doctor",
-            "explain", "export", "failures", "history", "import", "init", "insights", "jobs", "list", "logs", "lost",
+            "explain", "export", "failures", "history", "import", "init", "insights", "list", "logs", "lost",
             "mount", "offload",
-            "outlook", "pace", "limit", "plan", "prices", "probe", "recall", "recalls", "search", "serve", "show",
+            "outlook", "limit", "plan", "prices", "probe", "recall", "search", "serve", "show",
             "simulate",
             "stats", "activity",
-            "status", "test", "transfers", "usage", "versions");
+            "status", "test", "usage", "versions");
     /** Here an empty value clears a setting or names the root of a target's bucket, or the command checks it itself. */
     private static final Set<String> COMMANDS_ACCEPTING_EMPTY = Set.of("backup create", "function deploy",
             "namespace create",

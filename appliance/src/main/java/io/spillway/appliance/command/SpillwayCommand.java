@@ -40,7 +40,7 @@ public final class SpillwayCommand {
 
     /** Runs a command with the given output streams, and returns its exit code. */
     public static int run(PrintWriter out, PrintWriter err, String... given) {
-        List<String> words = OldSpellings.toCurrent(withArgumentFiles(given));
+        List<String> words = withArgumentFiles(given);
         return commandLineFor(words, out, err).setExpandAtFiles(false).execute(words.toArray(String[]::new));
     }
 

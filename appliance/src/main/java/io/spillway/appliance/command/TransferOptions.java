@@ -59,9 +59,6 @@ sealed class TransferOptions {
             description = "The timeout for waiting, such as 30m (default: no limit).")
     private Optional<Duration> limit = Optional.empty();
 
-    @Option(names = "--limit", hidden = true, converter = Waiting.DurationConverter.class)
-    private Optional<Duration> oldSpelling = Optional.empty();
-
     @Option(names = "--rate", paramLabel = "SIZE", converter = RateConverter.class,
             description = "The rate limit in bytes per second, such as 50MB (default: no limit).")
     private long rate;
@@ -205,7 +202,7 @@ sealed class TransferOptions {
             }
             answer.printNotice("Transfer " + job.transfer() + (running ? " is running already." : " has started."));
             if (waits) {
-                return watch.report(job, limit.or(() -> oldSpelling), answer);
+                return watch.report(job, limit, answer);
             }
             String next = "Follow it with: spillway job wait " + job.transfer() + "\n";
             answer.print(AdminClient.write(job), () -> next);

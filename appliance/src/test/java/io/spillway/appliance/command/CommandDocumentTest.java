@@ -43,22 +43,6 @@ class CommandDocumentTest {
         PrintWriter nowhere = new PrintWriter(new StringWriter());
         describe(SpillwayCommand.commandLine(nowhere, nowhere),
                 common.getCommandSpec().options().stream().map(CommandDocumentTest::helpOf).toList(), text);
-        text.append(
-                """
-
-                        ## Earlier spellings
-
-                        These keep working. `jobs`, `recalls`, `transfers`, `services` and `function batches` also keep their own output.
-
-                        | Earlier | Now |
-                        |---|---|
-                        | `jobs`, `recalls`, `transfers`, `function batches` | `job` |
-                        | `target evacuate --pause`, `--stop` | `job pause`, `job cancel` |
-                        | `services` | `node`, `volume` |
-                        | `--limit` | `--timeout` |
-                        | `backup --to` | `backup create --to` |
-                        """);
-        OldSpellings.RENAMED.forEach(one -> text.append("| `%s` | `%s` |\n".formatted(one.old(), one.current())));
         return text.toString();
     }
 

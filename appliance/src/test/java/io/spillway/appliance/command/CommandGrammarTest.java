@@ -6,7 +6,6 @@ import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 
 import org.junit.jupiter.api.Test;
@@ -17,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The shape of the command line, and the spellings of earlier releases. */
+/** The shape of the command line. */
 class CommandGrammarTest {
     private final PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
 
@@ -45,16 +44,8 @@ class CommandGrammarTest {
     }
 
     @Test
-    void anArgumentThatLooksLikeAnOldCommandStays() {
-        assertThat(OldSpellings.toCurrent(List.of("import", "restore", "usage"))).containsExactly("bucket", "import",
-                "restore", "usage");
-        assertThat(OldSpellings.toCurrent(List.of("policy", "show", "remove"))).containsExactly("policy", "show",
-                "remove");
-    }
-
-    @Test
-    void anOldCommandMayComeFromAFileOfArguments(@TempDir Path folder) throws IOException {
-        assertThat(CommandRun.of("@" + Files.writeString(folder.resolve("words"), "version\n")).out())
+    void aCommandMayComeFromAFileOfArguments(@TempDir Path folder) throws IOException {
+        assertThat(CommandRun.of("@" + Files.writeString(folder.resolve("words"), "node version\n")).out())
                 .contains("data format");
     }
 

@@ -16,9 +16,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** A program that follows the latest release's manual keeps working, but for the steps in the changelog. */
 @Order(1)
 class ReleasedInterfaceIT {
+    /** That manual marks these as deprecated or old, and the changelog names their replacements. */
+    private static final String REMOVED = String.join("|", "flag spillway policy run --dry-run");
+
     @Test
     void noCommandSettingMetricRouteOrFieldIsGone() throws Exception {
-        assertThat(missing("interface.txt", PublicInterface.of(Path.of("..").toAbsolutePath().normalize()))).isEmpty();
+        assertThat(missing("interface.txt", PublicInterface.of(Path.of("..").toAbsolutePath().normalize())))
+                .filteredOn(line -> !line.matches(REMOVED)).isEmpty();
     }
 
     @Test

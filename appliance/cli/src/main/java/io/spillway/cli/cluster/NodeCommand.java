@@ -45,7 +45,7 @@ public final class NodeCommand extends ServiceVerbs {
         return ExitCode.DONE;
     }
 
-    public static String formatNodes(ServicesAnswer services) {
+    private static String formatNodes(ServicesAnswer services) {
         TextTable nodes = new TextTable("NODE", "WRITE", "READ", "LOCATION", "WHY");
         for (NodeService node : services.nodes()) {
             nodes.add(node.node(), node.writing(), node.reading(), node.location().isEmpty() ? "-" : node.location(),

@@ -42,7 +42,7 @@ public final class VolumeCommand extends ServiceVerbs {
         return ExitCode.DONE;
     }
 
-    public static String formatVolumes(ServicesAnswer services) {
+    private static String formatVolumes(ServicesAnswer services) {
         TextTable volumes = new TextTable("VOLUME", "WRITE", "READ", "SLOTS", "CHUNKS", "PATH AND REASON");
         for (VolumeService volume : services.volumes()) {
             volumes.add(volume.volume(), volume.writing(), volume.reading(),

@@ -36,21 +36,18 @@ public final class Waiting {
             description = "The timeout for waiting, such as 30m (default: ${DEFAULT-VALUE}).")
     private Duration limit = Duration.ZERO;
 
-    @Option(names = "--limit", hidden = true, converter = DurationConverter.class)
-    private Optional<Duration> oldSpelling = Optional.empty();
-
     public boolean isRequested() {
         return wanted;
     }
 
     /** Returns the timeout as text, such as 30m. */
     public String timeoutText() {
-        return DurationText.format(oldSpelling.orElse(limit));
+        return DurationText.format(limit);
     }
 
     /** Returns the deadline on the {@link System#nanoTime} clock. */
     public long deadlineNanos() {
-        return deadlineNanos(Optional.of(oldSpelling.orElse(limit)));
+        return deadlineNanos(Optional.of(limit));
     }
 
     /** Returns the deadline for a timeout that may be absent. */

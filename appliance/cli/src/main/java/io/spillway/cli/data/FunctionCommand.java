@@ -332,20 +332,6 @@ public final class FunctionCommand extends ConsoleCommand {
         }
     }
 
-    @Command(name = "batches", hidden = true, description = "Lists the batches of a function, or cancels one.",
-            footer = {
-                    "%nExample:",
-                    "  spillway function batches tagger --cancel 5f0c21aa"})
-    int batches(@Parameters(index = "0", paramLabel = "NAME", description = "The function.") String name,
-            @Option(names = "--cancel", paramLabel = "BATCH",
-                    description = "Cancel this batch.") @Nullable String cancel,
-            @Mixin Request request) throws Exception {
-        return cancel == null
-                ? print(request, FunctionTriggerCalls.batches(name, request.fields), FunctionTriggerText::batches)
-                : print(request, FunctionTriggerCalls.cancel(name, cancel, request.fields),
-                        FunctionTriggerText::batches);
-    }
-
     @Command(name = "dead-letters",
             description = "Lists the events that a function could not process, and retries or drops them.", footer = {
                     "%nExample:", "  spillway function dead-letters tagger --retry all"})

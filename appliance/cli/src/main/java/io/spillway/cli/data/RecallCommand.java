@@ -21,7 +21,6 @@ import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.common.InstantConverter;
 import io.spillway.cli.common.Waiting;
 import io.spillway.cli.data.ExplainCommand.ObjectPath;
-import io.spillway.cli.job.RecallsCommand;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.verdict.CommandClaims;
 import io.spillway.cluster.api.verdict.JobClaims;
@@ -238,7 +237,7 @@ public final class RecallCommand extends ClientCommand {
                         now -> "%,d of %,d objects are not here yet".formatted(now.left(), now.objects()), watch, err())
                 : running;
         answer.print(RecallCounts.addTo(last),
-                () -> RecallsCommand.formatRecalls(List.of(last)) + (last.isOver() ? watch.summary() : ""));
+                () -> RecallTable.format(last) + (last.isOver() ? watch.summary() : ""));
         return waiting.isRequested() ? answer.concludeJob(client, last.recall()) : ExitCode.DONE;
     }
 

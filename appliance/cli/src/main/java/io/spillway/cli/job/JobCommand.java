@@ -10,6 +10,7 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.BackgroundJobAnswer;
 import io.spillway.admin.Call;
 import io.spillway.admin.TransferAnswer;
+import io.spillway.admin.TransferAnswer.FindingAnswer;
 import io.spillway.admin.WorkState;
 import io.spillway.admin.call.JobCalls;
 import io.spillway.admin.call.TransferCalls;
@@ -115,7 +116,7 @@ public final class JobCommand extends ConsoleCommand {
 
     @Command(description = "Lists what an import or export has skipped or changed, up to 5,000 names of each kind.",
             footer = {
-                    "%nExample:", "  spillway job findings " + TransfersCommand.EXAMPLE_ID})
+                    "%nExample:", "  spillway job findings 01a29a3997b489705affba78c1d0782d"})
     int findings(@Parameters(index = "0", paramLabel = "JOB", description = JOB_HELP) String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
@@ -124,8 +125,13 @@ public final class JobCommand extends ConsoleCommand {
                         "only imports and exports list names; the findings of this job are in: spillway job show "
                                 + id);
             }
+            String json = client.json(TransferCalls.findings(id));
+            // Long names are not wrapped, so that each finding stays one line.
+            out().append(answer.json()
+                    ? json + "\n"
+                    : TransferText.findings(List.of(AdminClient.read(json, FindingAnswer[].class)))).flush();
         }
-        return TransfersCommand.printFindings(out(), id, appliance, answer);
+        return ExitCode.DONE;
     }
 
     @Command(description = "Pauses a job until it is resumed.", footer = {"%nExample:", "  spillway job pause repair"})

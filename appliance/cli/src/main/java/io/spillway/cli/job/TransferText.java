@@ -12,7 +12,6 @@ import io.spillway.admin.TransferAnswer.Report;
 import io.spillway.admin.TransferAnswer.Volume;
 import io.spillway.admin.WorkState;
 import io.spillway.cli.text.Paragraph;
-import io.spillway.cli.text.TextTable;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
@@ -151,18 +150,6 @@ public final class TransferText {
     private static String formatFinding(FindingAnswer finding) {
         return Shell.quote(finding.name())
                 + (finding.detail().isEmpty() ? "" : " (" + finding.detail().replaceAll("\\s", " ") + ")");
-    }
-
-    static String list(List<TransferAnswer> jobs) {
-        if (jobs.isEmpty()) {
-            return "no imports or exports%n".formatted();
-        }
-        TextTable table = new TextTable("TRANSFER", "STATE", "OBJECTS", "DONE", "PROBLEMS", "FROM", "TO");
-        jobs.forEach(
-                job -> table.add(job.transfer(), job.outcome(), job.plan().objects(), job.progress().done().objects(),
-                        job.problems(), Shell.quote(job.source()), Shell.quote(job.destination())));
-        return table + jobs.stream().filter(job -> job.problem() != null)
-                .map(job -> Paragraph.of(job.transfer() + ": " + job.problem())).collect(Collectors.joining());
     }
 
     private static void appendRow(StringBuilder text, String name, Object value) {

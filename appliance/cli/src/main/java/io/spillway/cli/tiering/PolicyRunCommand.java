@@ -1,11 +1,9 @@
 package io.spillway.cli.tiering;
 
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,7 +11,6 @@ import java.util.Optional;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
-import io.spillway.admin.OneOffRunAnswer;
 import io.spillway.admin.RunAnswer;
 import io.spillway.admin.RunAnswer.AskedAnswer;
 import io.spillway.admin.TargetAnswer;
@@ -29,7 +26,6 @@ import io.spillway.cli.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.verdict.Claim;
-import io.spillway.cluster.api.verdict.CommandClaims;
 import io.spillway.cluster.api.verdict.JobClaims;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,7 +33,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "run", description = {"Runs an active policy now, in addition to its scheduled runs.",
-        "Deprecated: given a file instead of a name, it registers the text and runs it once, without a schedule.",
         "Planned moves continue in the background, even after a restart. Ctrl-C stops only this command."},
         footer = {
                 "%nExamples:", "  spillway policy run archive", "  spillway policy run archive --wait"})
@@ -46,8 +41,7 @@ public final class PolicyRunCommand extends ClientCommand {
     private static final List<String> OPEN_STATES = List.of("planned", "uploading", "uploaded", "verified", "fetching",
             "fetched");
 
-    @Parameters(paramLabel = "NAME",
-            description = "The policy's name; or (deprecated) a policy file, whose path has a dot or a slash.")
+    @Parameters(paramLabel = "NAME", description = "The policy's name.")
     private String name = "";
 
     @Option(names = "--at", paramLabel = "INSTANT", converter = InstantConverter.class,
@@ -56,23 +50,16 @@ public final class PolicyRunCommand extends ClientCommand {
                     + ". With --wait, also releases the local copies whose grace ends by then.")
     private Optional<Instant> at = Optional.empty();
 
-    @Option(names = "--dry-run",
-            description = "Deprecated: use \"policy plan\". With a file, show what would move and change nothing.")
-    private boolean dryRun;
-
     @Mixin
     private final Waiting waiting = new Waiting();
 
     @Override
     public Integer call() throws Exception {
         try (AdminClient client = appliance.connect()) {
-            boolean file = dryRun || name.contains(".") || name.contains("/");
-            String oneOff = file ? runFile(client) : "";
-            RunAnswer result = file ? AdminClient.read(oneOff, OneOffRunAnswer.class).numbered() : run(client);
-            answer.print(file ? oneOff : AdminClient.write(result),
-                    () -> (dryRun ? "Dry run: nothing is registered, and nothing moves.\n" : "") + formatRun(result)
-                            + (waiting.isRequested() && !dryRun ? watch(client, result).summary() : ""));
-            for (TargetAnswer target : dryRun ? new TargetAnswer[0] : client.call(TargetCalls.list())) {
+            RunAnswer result = run(client);
+            answer.print(AdminClient.write(result),
+                    () -> formatRun(result) + (waiting.isRequested() ? watch(client, result).summary() : ""));
+            for (TargetAnswer target : client.call(TargetCalls.list())) {
                 if (target.awaitsRecoveryKey()) {
                     answer.printNotice(TargetCommand.keyNotice(target).stripTrailing());
                 }
@@ -81,33 +68,7 @@ public final class PolicyRunCommand extends ClientCommand {
             Claim claim = waiting.isRequested() && result.state() == WorkState.DONE
                     ? JobClaims.DONE
                     : JobClaims.PLANNED;
-            return answer.conclude(dryRun ? CommandClaims.REPORT_COMPLETE : claim, result.assessment());
-        }
-    }
-
-    /** Runs a policy file once, and returns the run's unmodified JSON. */
-    private String runFile(AdminClient client) throws UnreachableException, RefusedException, InterruptedException {
-        PrintWriter err = err();
-        long end = waiting.deadlineNanos();
-        Map<String, Object> request = new HashMap<>(
-                Map.of("text", PolicyCommand.PolicyFile.read(Path.of(name)).format(), "dryRun", dryRun));
-        at.ifPresent(instant -> request.put("at", instant.toString()));
-        RunResponse begun = RunResponse.of(client.json(PolicyCalls.startOneOffRun(request)));
-        RunResponse over = Waiting.until(now -> now.run().state() != WorkState.RUNNING, end, begun,
-                () -> RunResponse.of(client.json(PolicyCalls.oneOffRun(begun.run().run()))),
-                now -> "scanned " + Plural.count(now.run().objects(), "object"), err);
-        return waiting.isRequested() && !dryRun && over.run().state() == WorkState.DONE
-                ? Waiting.until(now -> Boolean.TRUE.equals(now.run().settled()), end, over,
-                        () -> RunResponse.of(client.json(PolicyCalls.settleOneOffRun(begun.run().run(),
-                                LONG_POLL_SECONDS))),
-                        now -> "open moves: %,d".formatted(count(now.run().numbered(), OPEN_STATES)),
-                        watch(client, over.run().numbered()), err).json()
-                : over.json();
-    }
-
-    private record RunResponse(String json, OneOffRunAnswer run) {
-        static RunResponse of(String json) throws RefusedException {
-            return new RunResponse(json, AdminClient.read(json, OneOffRunAnswer.class));
+            return answer.conclude(claim, result.assessment());
         }
     }
 

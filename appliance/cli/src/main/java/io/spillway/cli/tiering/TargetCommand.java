@@ -271,33 +271,17 @@ public final class TargetCommand extends ConsoleCommand {
                     "  spillway target evacuate old"})
     int evacuate(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
             @Option(names = "--to", paramLabel = "TARGET", description = "The destination target.") Optional<String> to,
-            @Option(names = "--pause", hidden = true, description = "Pause until --to is given again.") boolean pause,
-            @Option(names = "--stop", hidden = true,
-                    description = "Cancel the evacuation. Moved objects stay at the destination, unless a rule"
-                            + " still names"
-                            + " this target.") boolean stop,
             @Mixin Confirmation confirmation, @Mixin Waiting waiting, @Mixin ApplianceOptions appliance,
             @Mixin AnswerOptions answer) throws Exception {
-        if ((to.isPresent() ? 1 : 0) + (pause ? 1 : 0) + (stop ? 1 : 0) > 1) {
-            throw new RefusedException("give one of --to, --pause and --stop");
-        }
         try (AdminClient client = appliance.connect()) {
             Map<String, String> other = to.map(target -> Map.of("to", target)).orElse(Map.of());
             EvacuationAnswer now = client.call(TargetCalls.evacuation(name, other));
-            if (stop) {
-                client.execute(TargetCalls.cancelEvacuation(name));
-            } else if (to.isPresent()) {
+            if (to.isPresent()) {
                 confirmation.requireAfterShowing(formatEvacuationPlan(now));
                 if (confirmation.isGiven()) {
                     answer.printNotice(formatEvacuationPlan(now));
                 }
-            } else if (pause && now.state() == WorkState.NONE) {
-                throw new RefusedException("target " + name + " is not being evacuated; begin with --to TARGET");
-            }
-            if (to.isPresent() || pause) {
-                now = client.call(TargetCalls.evacuate(name, to.orElse(String.valueOf(now.to())), pause));
-            } else if (stop) {
-                now = client.call(TargetCalls.evacuation(name));
+                now = client.call(TargetCalls.evacuate(name, to.get(), false));
             }
             String emptied = now.target();
             ActivityWatch watch = new ActivityWatch(client,

@@ -73,10 +73,6 @@ public final class ClusterCalls {
         return Call.get(JobAnswer[].class, "/v1/jobs");
     }
 
-    public static Call<JobAnswer> configureJob(String job, Map<String, ?> fields) {
-        return Call.post(JobAnswer.class, "/v1/jobs/%s", job).with(fields);
-    }
-
     public static Call<JobAnswer> configureJob(String job, boolean paused) {
         return Call.post(JobAnswer.class, "/v1/jobs/%s", job).with(Map.of("paused", paused));
     }

@@ -22,20 +22,12 @@ public final class RecallCalls {
         return Call.post(RecallJobAnswer.class, "/v1/recall-jobs").with(fields);
     }
 
-    public static Call<RecallJobAnswer[]> list() {
-        return Call.get(RecallJobAnswer[].class, "/v1/recall-jobs");
-    }
-
     public static Call<RecallJobAnswer> show(String id) {
         return Call.get(RecallJobAnswer.class, "/v1/recall-jobs/%s", id);
     }
 
     public static Call<RecallJobAnswer> resume(String id) {
         return Call.post(RecallJobAnswer.class, "/v1/recall-jobs/%s/resume", id);
-    }
-
-    public static Call<RecallJobAnswer> pause(String id) {
-        return Call.post(RecallJobAnswer.class, "/v1/recall-jobs/%s/pause", id);
     }
 
     public static Call<RecallJobAnswer> cancel(String id) {

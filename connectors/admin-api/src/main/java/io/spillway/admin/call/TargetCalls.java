@@ -120,10 +120,6 @@ public final class TargetCalls {
                 .with(Map.of("target", target, "to", to, "paused", paused));
     }
 
-    public static Call<Void> cancelEvacuation(String target) {
-        return Call.delete(Void.class, "/v1/evacuations/%s", target);
-    }
-
     public static Call<PriceAnswer[]> prices() {
         return Call.get(PriceAnswer[].class, "/v1/prices");
     }

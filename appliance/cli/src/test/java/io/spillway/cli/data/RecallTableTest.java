@@ -1,4 +1,4 @@
-package io.spillway.cli.job;
+package io.spillway.cli.data;
 
 import java.util.List;
 
@@ -17,8 +17,8 @@ class RecallTableTest {
     }
 
     private static String formatRecall(WorkState state, long left) {
-        return RecallsCommand.formatRecalls(List.of(new RecallJobAnswer("01", state, "docs", "", null, null, null, null,
+        return RecallTable.format(new RecallJobAnswer("01", state, "docs", "", null, null, null, null,
                 List.of(), RecallJobAnswer.FOREVER, "standard", "2027-01-01T00:00:00Z", 5, 500, 0, left, null,
-                List.of())));
+                List.of()));
     }
 }
