@@ -18,7 +18,7 @@ final class AuditedFields {
     /** The request and response fields that are audited. All others, including secrets, are omitted. */
     private static final Set<String> AUDITED_FIELDS = Set.of("name", "id", "account", "accessKeyId", "role", "bucket",
             "prefix", "key", "method", "query", "seconds", "versions", "deleted", "target", "type", "policy", "rule",
-            "version", "next", "remove", "run", "backup", "recall", "dryRun", "arn", "transfer", "source",
+            "version", "next", "remove", "run", "backup", "recall", "arn", "transfer", "source",
             "destination", "folder", "folders", "keys", "rate", "sha256", "on", "object", "maxFunctions",
             "maxModuleBytes", "maxRunMillis", "kind", "action", "bytesPerSecond", "since", "grace", "asOf", "readOnly",
             "bypassGovernance", "expires", "scanner", "overlap", "rights", "accept", "add", "patterns", "share",

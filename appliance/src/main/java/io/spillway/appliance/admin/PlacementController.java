@@ -193,6 +193,6 @@ public class PlacementController {
         // The location of a pair holds two fingerprints instead of a bucket name, so it is omitted.
         String bucket = TargetRecords.members(copy.target()).size() == 1 ? copy.bucket() : null;
         return new PlacementAnswer.Remote(copy.target(), bucket, copy.key(), copy.version().orElse(null),
-                copy.offset(), copy.stored(), accountKeys.isShredded(copy.key()), null);
+                copy.offset(), copy.stored(), accountKeys.isShredded(copy.key()));
     }
 }

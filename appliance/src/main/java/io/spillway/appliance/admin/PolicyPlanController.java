@@ -90,7 +90,7 @@ public class PolicyPlanController {
                                 .collect(Collectors.toSet())));
     }
 
-    public static Policy requireValidPolicy(CheckResult checked) throws TierException {
+    private static Policy requireValidPolicy(CheckResult checked) throws TierException {
         return switch (checked) {
             case CheckResult.Rejected(List<Problem> problems) -> throw new TierException(
                     "the policy is invalid, beginning with line " + problems.getFirst().line() + ": "
@@ -210,7 +210,7 @@ public class PolicyPlanController {
     @Serdeable
     record HandOver(@Nullable List<String> plans, @Nullable Boolean confirmRetention) {}
 
-    public Planned find(String plan) {
+    private Planned find(String plan) {
         return plans.find(plan)
                 .filter(planned -> RequestNamespace.contains(planned.change().policy()))
                 .orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,

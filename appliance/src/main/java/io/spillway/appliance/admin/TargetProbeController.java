@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /** Whether targets can be used. */
 @Controller("/v1")
 @ExecuteOn(TaskExecutors.BLOCKING)
-public class TargetProbeController {
+class TargetProbeController {
     private final TargetAdministration targets;
     private final LineSpeeds lines;
     private final TargetProbes probes;
@@ -75,13 +75,6 @@ public class TargetProbeController {
     ProbeAnswer find(@PathVariable String id) throws TierException {
         return toAnswer(probes.find(id).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
                 "no probe " + id + " is known; begin another one")));
-    }
-
-    /** Probes a target, and answers when the probe is over. */
-    public ProbeAnswer probeAndWait(TargetController.TargetName target) throws TierException {
-        Probe probe = probes.begin(target.given(), TargetProbe.Depth.BASIC);
-        ProbeReport _ = reportOf(probe);
-        return toAnswer(probe);
     }
 
     private ProbeAnswer toAnswer(Probe probe) throws TierException {

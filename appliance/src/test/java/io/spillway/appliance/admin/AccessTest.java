@@ -317,8 +317,7 @@ class AccessTest {
     }
 
     private static int status(UriRouteInfo<?, ?> route, Optional<String> token) throws Exception {
-        String path = route.getUriMatchTemplate().toString().replaceAll("\\{id:[^}]*}", "none.1")
-                .replaceAll("\\{[^}]*}", "none");
+        String path = route.getUriMatchTemplate().toString().replaceAll("\\{[^}]*}", "none");
         return send(route.getHttpMethodName(), path, token.orElse(""), "{}").statusCode();
     }
 

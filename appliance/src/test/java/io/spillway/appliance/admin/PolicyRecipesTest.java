@@ -170,9 +170,6 @@ class PolicyRecipesTest {
                 .anyMatch(warning -> warning.contains("locks 2 existing versions, the last until 2033-01-01"));
         assertThatThrownBy(() -> operator.call(PolicyCalls.applyPlan(plan.plan())))
                 .hasMessageContaining("confirmRetention");
-        assertThatThrownBy(() -> operator.call(PolicyCalls
-                .startOneOffRun(Map.of("dryRun", false, "text", text(RETAIN.formatted("compliance", 2)).get("text")))))
-                .hasMessageContaining("locks objects");
         assertThatThrownBy(() -> plan(RETAIN.formatted("compliance", 100)))
                 .hasMessageContaining("store.max-retention");
         try (AdminClient author = AdminClient.at(server.address(), keys.create("anna", AdminKeys.Role.AUTHOR),

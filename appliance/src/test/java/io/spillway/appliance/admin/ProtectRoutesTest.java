@@ -92,8 +92,6 @@ class ProtectRoutesTest {
             assertThatThrownBy(() -> apply(author, plan)).hasMessageContainingAll("history of policy safe",
                     "role operator");
         }
-        assertThatThrownBy(() -> author.post("/v1/policies/runs",
-                Map.of("text", rulesOnly.get("text"), "dryRun", false))).hasMessageContaining("changes protection");
         assertThat(history()).isEqualTo(Duration.ofDays(7));
 
         apply(operator, plan(text("raw-*", "{ history: 6d }")));

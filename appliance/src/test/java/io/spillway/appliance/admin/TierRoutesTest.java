@@ -31,7 +31,6 @@ import io.spillway.admin.Caveat;
 import io.spillway.admin.CheckAnswer;
 import io.spillway.admin.HistoryAnswer;
 import io.spillway.admin.LostAnswer;
-import io.spillway.admin.OneOffRunAnswer;
 import io.spillway.admin.PlanAnswer;
 import io.spillway.admin.PlanAnswer.ObjectEffect;
 import io.spillway.admin.PolicyAnswer;
@@ -643,52 +642,6 @@ class TierRoutesTest {
     private RunAnswer settled(RunAnswer run) throws Exception {
         return AdminClient.read(client.post("/v1/policies/archive/runs/" + run.run() + "/settle",
                 Map.of("seconds", 30)), RunAnswer.class);
-    }
-
-    @Test
-    void theRoutesOfTheFirstReleaseProbeRunATextOnceAndRecallByPrefix() throws Exception {
-        addCold();
-        tier.createBucket("raw-1");
-        tier.put("raw-1", "film.mov", new byte[5000]);
-        tier.put("raw-1", "other.mov", new byte[5000]);
-        assertThat(AdminClient.read(client.post("/v1/targets/probes", Map.of("name", "cold")), ProbeAnswer.class)
-                .usable()).isTrue();
-
-        OneOffRunAnswer run = AdminClient.read(client.post("/v1/policies/runs", Map.of("text", POLICY, "dryRun", false,
-                "at", Instant.now().plus(Duration.ofDays(31)).toString())), OneOffRunAnswer.class);
-        long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
-        while (!Boolean.TRUE.equals(run.settled())) {
-            assertThat(System.nanoTime()).as("the run settles").isLessThan(deadline);
-            run = AdminClient.read(client.post("/v1/policies/runs/" + run.run() + "/settle", Map.of("seconds", 1)),
-                    OneOffRunAnswer.class);
-        }
-
-        assertThat(run.rules().get(1).states()).containsExactly(Map.entry("released", 2L));
-        assertThat(recall(Map.of("bucket", "raw-1", "prefix", "film")))
-                .usingRecursiveComparison().ignoringFields("assessment")
-                .isEqualTo(new RecallAnswer(0, 1, 0, 0, null, null));
-        assertThatExceptionOfType(RefusedException.class)
-                .isThrownBy(() -> client.post("/v1/policies/runs",
-                        Map.of("text", POLICY.replace("tier: cold", "expire: {}"), "dryRun", false)))
-                .withMessageContaining("spillway policy apply FILE");
-    }
-
-    @Test
-    void aBooleanAsTextIsUnderstoodOrRefusedAndARefusedRunRegistersNothing() throws Exception {
-        addCold();
-        assertThat(AdminClient
-                .read(client.post("/v1/policies/runs", Map.of("text", POLICY, "dryRun", "True")), OneOffRunAnswer.class)
-                .dryRun()).isTrue();
-        assertThatExceptionOfType(RefusedException.class)
-                .isThrownBy(() -> client.post("/v1/policies/runs", Map.of("text", POLICY, "dryRun", "perhaps")));
-
-        apply(plan(Map.of("text", POLICY)));
-        client.post("/v1/policies/archive/pause", Map.of());
-        assertThatExceptionOfType(RefusedException.class)
-                .isThrownBy(
-                        () -> client.post("/v1/policies/runs", Map.of("text", POLICY + "# edited\n", "dryRun", false)))
-                .withMessageContaining("is paused");
-        assertThat(client.get("/v1/policies/archive", Map.of())).contains("tier: cold").doesNotContain("# edited");
     }
 
     @Test

@@ -61,7 +61,7 @@ class TypingMistakesTest {
         assertThat(routes).hasSizeGreaterThan(100);
         for (UriRouteInfo<?, ?> route : routes) {
             String request = route.getHttpMethodName() + " " + route.getUriMatchTemplate().toString()
-                    .replaceAll("\\{id:[^}]*}", "none.1").replaceAll("\\{[^}]*}", "1");
+                    .replaceAll("\\{[^}]*}", "1");
             refuses(request + "?namespaec=lab", "", "did you mean 'namespace'");
             if (request.matches("DELETE .*|POST .*(drop|keys|shreds|deletions|discard|attachments|invitations)")) {
                 refuses(request + "?zzzzz=1", "", "'zzzzz'");

@@ -32,12 +32,5 @@ public record LostAnswer(List<Lost> objects, @Nullable String next, @Nullable As
      */
     @Serdeable
     public record Lost(String bucket, String key, String version, long size, String cause, @Nullable String target,
-            @Nullable Instant since, @Nullable Boolean history, @Nullable String remedy) {
-
-        /** The constructor of format 25. */
-        public Lost(String bucket, String key, String version, long size, String cause, @Nullable String target,
-                @Nullable Instant since) {
-            this(bucket, key, version, size, cause, target, since, null, null);
-        }
-    }
+            @Nullable Instant since, @Nullable Boolean history, @Nullable String remedy) {}
 }

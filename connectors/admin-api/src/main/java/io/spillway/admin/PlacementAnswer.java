@@ -50,10 +50,9 @@ public record PlacementAnswer(String bucket, String key, String version, String 
     /**
      * Bytes in a target: as many as the metachunk has, unless they are compressed. A pair such as {@code far+near} has
      * them in both targets under the same key, and its {@code bucket} is null. Nobody can read them if they are
-     * {@code shredded}: the key of their account was destroyed. {@code sha256} is deprecated and always null: only the
-     * first release kept a SHA-256 of each metachunk.
+     * {@code shredded}: the key of their account was destroyed.
      */
     @Serdeable
     public record Remote(String target, @Nullable String bucket, String key, @Nullable String version, long offset,
-            long length, boolean shredded, @Nullable String sha256) {}
+            long length, boolean shredded) {}
 }

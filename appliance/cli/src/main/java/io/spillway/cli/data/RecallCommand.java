@@ -216,7 +216,7 @@ public final class RecallCommand extends ClientCommand {
             if (plan) {
                 client.execute(RecallCalls.cancel(counted.recall()));
             }
-            answer.print(RecallCounts.addTo(counted), () -> BulkRecall.formatPlan(counted));
+            answer.print(AdminClient.write(counted), () -> BulkRecall.formatPlan(counted));
             return plan ? ExitCode.DONE : answer.concludeJob(client, counted.recall());
         }
         answer.printNotice(BulkRecall.formatPlan(counted).stripTrailing());
@@ -236,7 +236,7 @@ public final class RecallCommand extends ClientCommand {
                         () -> client.call(RecallCalls.show(counted.recall())),
                         now -> "%,d of %,d objects are not here yet".formatted(now.left(), now.objects()), watch, err())
                 : running;
-        answer.print(RecallCounts.addTo(last),
+        answer.print(AdminClient.write(last),
                 () -> RecallTable.format(last) + (last.isOver() ? watch.summary() : ""));
         return waiting.isRequested() ? answer.concludeJob(client, last.recall()) : ExitCode.DONE;
     }

@@ -19,7 +19,7 @@ record RouteRules(String method, String path) {
             "functions/*/tests", "imports", "jobs/*", "namespaces", "offloads", "policies/*/pause",
             "policies/*/runs/*/settle",
             "policies/check",
-            "policies/from-lifecycle", "policies/lifecycles/pause", "policies/runs/*/settle", "policy-plans",
+            "policies/from-lifecycle", "policies/lifecycles/pause", "policy-plans",
             "put-backs", "recall-jobs",
             "recall-jobs/*/cancel", "recall-jobs/*/pause", "recall-jobs/*/resume", "recalls", "recovery/checks",
             "recovery-tests",
@@ -27,7 +27,7 @@ record RouteRules(String method, String path) {
             "simulations",
             "site/buckets/check", "site/drills", "site/proofs", "sso/*/tests", "target-audits", "target-probes",
             "targets/paces",
-            "targets/probes", "transfers/*/accept", "transfers/*/cancel", "transfers/*/pause", "transfers/*/rate",
+            "transfers/*/accept", "transfers/*/cancel", "transfers/*/pause", "transfers/*/rate",
             "usage/recounts",
             "webhooks/*/tests");
 

@@ -9,7 +9,6 @@ import io.spillway.admin.Call;
 import io.spillway.admin.CheckAnswer;
 import io.spillway.admin.InsightsAnswer;
 import io.spillway.admin.LifecycleAnswer;
-import io.spillway.admin.OneOffRunAnswer;
 import io.spillway.admin.PlanAnswer;
 import io.spillway.admin.PlanAnswer.ObjectsAnswer;
 import io.spillway.admin.PolicyAnswer;
@@ -122,18 +121,6 @@ public final class PolicyCalls {
     public static Call<RunAnswer> settle(String policy, long run, int seconds) {
         return Call.post(RunAnswer.class, "/v1/policies/%s/runs/%s/settle", inPath(policy), run)
                 .with(Map.of("seconds", seconds));
-    }
-
-    public static Call<OneOffRunAnswer> startOneOffRun(Map<String, ?> fields) {
-        return Call.post(OneOffRunAnswer.class, "/v1/policies/runs").with(fields);
-    }
-
-    public static Call<OneOffRunAnswer> oneOffRun(String id) {
-        return Call.get(OneOffRunAnswer.class, "/v1/policies/runs/%s", id);
-    }
-
-    public static Call<OneOffRunAnswer> settleOneOffRun(String id, int seconds) {
-        return Call.post(OneOffRunAnswer.class, "/v1/policies/runs/%s/settle", id).with(Map.of("seconds", seconds));
     }
 
     public static Call<PlanAnswer> startPlan(String text) {

@@ -27,7 +27,6 @@ import io.spillway.cluster.api.registry.PolicyRunRecord.Trigger;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
-import io.spillway.policy.Rule;
 import io.spillway.policy.Schedule;
 import io.spillway.policy.lifecycle.LifecyclePolicy;
 import io.spillway.tier.engine.TieringEngine;
@@ -174,47 +173,6 @@ public final class PolicyScheduler implements AutoCloseable {
         PolicyRunRecord run = enqueue(policy, Trigger.PERSON, at.orElse(now), now);
         queueFor(policy).wake.release();
         return new RequestedRun(run, false, running);
-    }
-
-    /**
-     * Registers a text and runs it. A policy that was not in force gets no schedule by that.
-     *
-     * @throws TierException if the text deletes or replicates: that is applied only after its plan was shown
-     */
-    public synchronized RequestedRun registerAndRequestRun(Policy policy, String text, Optional<Instant> at)
-            throws TierException {
-        Optional<String> obstacle = policies.activationProblem(policy);
-        if (obstacle.isPresent()) {
-            throw new TierException(obstacle.get());
-        }
-        if (Stream.concat(Stream.of(policy), policies.newest(policy.name()).map(PolicyVersion::policy).stream())
-                .anyMatch(each -> each.replicate().isPresent()
-                        || each.rules().stream().anyMatch(rule -> rule.then() instanceof Rule.Action.Expire))) {
-            throw new TierException(
-                    "policy " + policy.name() + " deletes or replicates, so it does not run from a file."
-                            + " Put it in force with \"spillway policy apply FILE\", then run it by its name");
-        }
-        if (policy.retains()
-                || policies.newest(policy.name()).filter(former -> former.policy().retains()).isPresent()) {
-            throw new TierException("policy " + policy.name() + " locks objects, so it does not run from a file."
-                    + " Put it in force with \"spillway policy apply FILE\", then run it by its name");
-        }
-        if (policy.protect().isOn()
-                || HistoryCuts.of(policies.inForce(), policy.name(), Optional.of(policy)).isPresent()
-                || policies.newest(policy.name()).filter(former -> former.policy().protect().isOn()).isPresent()) {
-            throw new TierException("policy " + policy.name() + " sets or changes protection, so it does not run from a"
-                    + " file. Put it in force with \"spillway policy apply FILE\"");
-        }
-        // Scripts of the first release keep running the policies that its migration paused.
-        boolean inForce = records.timing(policy.name()).filter(timing -> !timing.pausedByImport()).isPresent();
-        if (inForce) {
-            requireUnpaused(policy.name());
-        }
-        policies.register(policy, text);
-        if (!inForce) {
-            records.setTiming(policy.name(), new Timing(Optional.empty(), UNSCHEDULED));
-        }
-        return requestRun(policy.name(), at);
     }
 
     private void requireUnpaused(String policy) throws TierException {
@@ -518,9 +476,6 @@ public final class PolicyScheduler implements AutoCloseable {
         Timing timing = records.timing(policy).orElseThrow(() -> notInForce(policy));
         if (timing.paused().isEmpty()) {
             records.setTiming(policy, new Timing(Optional.of(now()), timing.counted()));
-        } else if (timing.pausedByImport()) {
-            // It becomes the operator's pause, which a run from a file does not end.
-            records.setTiming(policy, new Timing(timing.paused(), UNSCHEDULED));
         }
     }
 

@@ -41,11 +41,6 @@ public interface PolicyRecords {
         public static Timing imported(Instant at) {
             return new Timing(Optional.of(at), Instant.EPOCH);
         }
-
-        /** Whether an import paused the policy, and not an operator. */
-        public boolean pausedByImport() {
-            return paused.isPresent() && counted.equals(Instant.EPOCH);
-        }
     }
 
     /** Returns the policy's schedule state; empty if the policy is not active. */
