@@ -1,5 +1,5 @@
 #!/bin/sh
-# Refuses a build that cannot read the data, before a file is replaced. The service then goes on with the installed build.
+# Refuses a build that cannot read the data or the configuration, before a file is replaced. The service then goes on with the installed build.
 set -e
 identity=/var/lib/spillway/identity
 newest=@FORMAT@
@@ -10,4 +10,25 @@ if [ -r "$identity" ]; then
         echo "spillway: nothing was changed. Install the release that wrote the data, or move the data directory away first." >&2
         exit 1
     fi
+fi
+
+# The new jars are not unpacked yet, so this list repeats Settings.REMOVED_KEYS. A key may be nested, so its last word is matched.
+refused=
+while read -r key remedy; do
+    for file in /etc/spillway/spillway.yaml /etc/systemd/system/spillway.service.d/*.conf; do
+        if [ -r "$file" ] && [ -n "$(sed -En "s/(^|[[:space:]])#.*//; /(^|[^[:alnum:]-])${key#*.}[\"']? *[:=]/p" "$file")" ]; then
+            echo "spillway: $file: the key $key was removed; $remedy." >&2
+            refused=yes
+        fi
+    done
+done <<KEYS
+store.kept-changes rename it to store.max-change-backlog
+store.longest-retention rename it to store.max-retention
+store.readers-grace delete it
+tier.beside-clients rename it to tier.busy-rate-limit
+tier.longest-upload rename it to tier.max-upload-time
+KEYS
+if [ -n "$refused" ]; then
+    echo "spillway: nothing was changed. Correct the configuration, and install this package again." >&2
+    exit 1
 fi

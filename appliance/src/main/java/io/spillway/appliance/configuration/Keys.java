@@ -86,8 +86,6 @@ final class Keys {
     static final Key<Optional<DataSize>> ACCOUNT_BYTES = new Key<>("account.bytes", SINGLE,
             ValueType.optional(ValueType.SIZE), "",
             "How many bytes an account's objects may have; unlimited if unset.");
-    static final Key<Duration> READERS_GRACE = new Key<>("store.readers-grace", SINGLE, ValueType.DURATION, "1h",
-            "Deprecated and ignored: chunk files are kept for exactly as long as a client reads them.");
     static final Key<Duration> RELEASE_GRACE = new Key<>("tier.release-grace", SINGLE, ValueType.DURATION, "1h",
             "How long the local copy is kept after the copy in a target is committed, in addition to a"
                     + " rule's keep time.");
@@ -288,7 +286,7 @@ final class Keys {
             METACHUNK_SIZE, INLINE_MAX,
             IDLE_UPLOADS, KEPT_CHANGES, OPEN_BUCKETS, LONGEST_RETENTION, VERIFY_EVERY, ACCOUNT_BUCKETS, ACCOUNT_UPLOADS,
             ACCOUNT_OBJECTS,
-            ACCOUNT_BYTES, READERS_GRACE, RELEASE_GRACE,
+            ACCOUNT_BYTES, RELEASE_GRACE,
             GARBAGE_GRACE, LONGEST_UPLOAD, ERASE_WITHIN, PARALLEL_MOVES, CACHE_SIZE, BESIDE_CLIENTS, TIER_INTERVAL,
             BACKUP_INTERVAL, AUDIT_EVERY, AUDIT_REQUESTS, AUDIT_BYTES, RECOVERY_TEST_EVERY, RECOVERY_TEST_BYTES,
             RECOVERY_TEST_SPACE, PRICES_CONTRACT,

@@ -7,8 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 import io.spillway.admin.ConfigurationAnswer;
@@ -17,19 +15,22 @@ import io.spillway.policy.language.Suggestion;
 
 /** The supplied configuration values. Later values override earlier ones, and unknown keys are rejected. */
 final class Settings {
-    /** The keys of earlier releases, each with its current name. */
-    static final SortedMap<String, String> ALIASES = new TreeMap<>(Map.of(
-            "tier.beside-clients", "tier.busy-rate-limit",
-            "tier.longest-upload", "tier.max-upload-time",
-            "store.longest-retention", "store.max-retention",
-            "store.kept-changes", "store.max-change-backlog"));
+    /** The keys of earlier releases, each with its remedy. The package's check-format.sh refuses the same keys. */
+    static final Map<String, String> REMOVED_KEYS = Map.of(
+            "store.kept-changes", "rename it to store.max-change-backlog",
+            "store.longest-retention", "rename it to store.max-retention",
+            "store.readers-grace", "delete it",
+            "tier.beside-clients", "rename it to tier.busy-rate-limit",
+            "tier.longest-upload", "rename it to tier.max-upload-time");
 
     private final SequencedMap<String, Setting> givenSettings = new LinkedHashMap<>();
 
     Settings(Collection<Setting> inOrder) throws ConfigurationException {
-        for (Setting written : inOrder) {
-            var setting = new Setting(ALIASES.getOrDefault(written.key(), written.key()), written.values(),
-                    written.origin());
+        for (Setting setting : inOrder) {
+            if (REMOVED_KEYS.containsKey(setting.key())) {
+                throw new ConfigurationException(setting.origin() + ": the key " + setting.key() + " was removed; "
+                        + REMOVED_KEYS.get(setting.key()));
+            }
             if (Keys.ALL.stream().noneMatch(key -> key.matchesName(setting.key()))) {
                 throw new ConfigurationException(describeUnknownKey(setting));
             }
@@ -88,10 +89,6 @@ final class Settings {
             set.forEach(setting -> all.add(new ConfigurationAnswer.Setting(setting.key(),
                     String.join(", ", setting.values()), setting.origin(), key.defaultValue(), key.description())));
         }
-        // Programs look settings up in this list by their earlier keys too.
-        ALIASES.forEach((alias, key) -> all.stream().filter(entry -> entry.key().equals(key)).findFirst()
-                .ifPresent(entry -> all.add(new ConfigurationAnswer.Setting(alias, entry.value(), entry.origin(),
-                        entry.fallback(), "An earlier name of " + key + "."))));
         return all;
     }
 

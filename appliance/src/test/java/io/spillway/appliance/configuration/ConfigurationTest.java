@@ -380,15 +380,18 @@ class ConfigurationTest {
     }
 
     @Test
-    void theKeysOfEarlierReleasesStillApply() throws Exception {
-        Path file = Files.writeString(folder.resolve("old.yaml"), """
-                tier: { beside-clients: 3MiB, longest-upload: 2d }
-                store: { longest-retention: 9d, kept-changes: 1000000000 }
-                """);
+    void aRemovedKeyIsRefusedWithItsReplacement() throws Exception {
+        Path file = Files.writeString(folder.resolve("old.yaml"), "tier: { beside-clients: 3MiB }\n");
 
-        assertThat(new Configuration.Builder().file(file).build().settings())
-                .extracting(setting -> setting.key() + "=" + setting.value())
-                .contains("tier.busy-rate-limit=3MiB", "tier.max-upload-time=2d", "store.max-retention=9d",
-                        "store.max-change-backlog=1000000000", "tier.longest-upload=2d");
+        assertThatExceptionOfType(ConfigurationException.class)
+                .isThrownBy(() -> new Configuration.Builder().file(file).build())
+                .withMessageContainingAll("old.yaml", "tier.beside-clients", "tier.busy-rate-limit");
+    }
+
+    @Test
+    void theInstallerKnowsEveryRemovedKey() throws IOException {
+        List<String> script = Files.readAllLines(Path.of("src/package/check-format.sh"));
+
+        Settings.REMOVED_KEYS.forEach((key, remedy) -> assertThat(script).contains(key + " " + remedy));
     }
 }

@@ -102,6 +102,21 @@ class PackageIT {
     }
 
     @Test
+    void aConfigurationWithARemovedKeyStopsTheInstallation() throws Exception {
+        install("dpkg", "-i", built.toString());
+        Files.writeString(machine.changed(CONFIGURATION), """
+                # store.kept-changes: 1000
+                tier: { beside-clients: 3MiB }
+                """);
+
+        ThrowawayMachine.Said refused = machine.run("dpkg", "-i", built.toString());
+
+        assertThat(refused.code()).isNotZero();
+        assertThat(refused.output()).contains("rename it to tier.busy-rate-limit", "nothing was changed")
+                .doesNotContain("kept-changes");
+    }
+
+    @Test
     void theDebTiers() throws Exception {
         install("dpkg", "-i", built.toString());
         serve(bucket -> tier(bucket, ""));

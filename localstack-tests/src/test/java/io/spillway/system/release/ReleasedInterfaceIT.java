@@ -19,7 +19,8 @@ class ReleasedInterfaceIT {
     /** That manual marks these as deprecated or old, and the changelog names their replacements. */
     private static final String REMOVED = String.join("|", "flag spillway policy run --dry-run",
             "\\w+ \\w+ /v1/(policies/runs|targets/probes).*", "request POST /v1/recalls .(prefix|after) string",
-            "response POST /v1/recalls .next string", "response GET /v1/placement .*remote.sha256 string");
+            "response POST /v1/recalls .next string", "response GET /v1/placement .*remote.sha256 string",
+            "setting (store.(kept-changes|longest-retention|readers-grace)|tier.(beside-clients|longest-upload))");
 
     @Test
     void noCommandSettingMetricRouteOrFieldIsGone() throws Exception {
