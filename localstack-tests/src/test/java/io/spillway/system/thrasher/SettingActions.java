@@ -29,7 +29,7 @@ final class SettingActions {
 
     /** The command that revokes a credential, by the start of its fact's name. The rest is the argument. */
     private static final Map<String, String> REVOCATIONS = Map.of("access key ", "key delete ", "IAM user ",
-            "identity revoke ", "admin key ", "admin-key delete ");
+            "account identity revoke ", "admin key ", "key admin delete ");
 
     private SettingActions() {}
 
