@@ -15,8 +15,10 @@ fi
 # The new jars are not unpacked yet, so this list repeats Settings.REMOVED_KEYS. A key may be nested, so its last word is matched.
 refused=
 while read -r key remedy; do
+    # The pattern matches the key's variable too, such as SPILLWAY_STORE_KEPT_CHANGES.
+    pattern=$(echo "${key#*.}" | tr - .)
     for file in /etc/spillway/spillway.yaml /etc/systemd/system/spillway.service.d/*.conf; do
-        if [ -r "$file" ] && [ -n "$(sed -En "s/(^|[[:space:]])#.*//; /(^|[^[:alnum:]-])${key#*.}[\"']? *[:=]/p" "$file")" ]; then
+        if [ -r "$file" ] && [ -n "$(sed -En "s/(^|[[:space:]])#.*//; /(^|[^[:alnum:]-])${pattern}[\"']? *[:=]/Ip" "$file")" ]; then
             echo "spillway: $file: the key $key was removed; $remedy." >&2
             refused=yes
         fi

@@ -61,7 +61,7 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, En
          */
         public Builder environment(Map<String, String> variables) {
             for (Key<?> key : Keys.ALL) {
-                String name = "SPILLWAY_" + key.name().toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
+                String name = variableName(key.name());
                 String value = variables.getOrDefault(name, "");
                 // An empty SPILLWAY_DATA is an error, or a broken script would start a new node in its working
                 // directory.
@@ -70,7 +70,18 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, En
                     defaults.add(new Settings.Setting(key.name(), value, name));
                 }
             }
+            // Settings refuses these keys. Ignoring their variables would silently drop a limit.
+            for (String key : Settings.REMOVED_KEYS.keySet()) {
+                String value = variables.getOrDefault(variableName(key), "");
+                if (!value.isEmpty()) {
+                    defaults.add(new Settings.Setting(key, value, variableName(key)));
+                }
+            }
             return this;
+        }
+
+        private static String variableName(String key) {
+            return "SPILLWAY_" + key.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
         }
 
         public Builder file(Path path) {

@@ -389,6 +389,15 @@ class ConfigurationTest {
     }
 
     @Test
+    void theVariableOfARemovedKeyIsRefused() {
+        Map<String, String> variables = Map.of("SPILLWAY_STORE_LONGEST_RETENTION", "9d");
+
+        assertThatExceptionOfType(ConfigurationException.class)
+                .isThrownBy(() -> new Configuration.Builder().environment(variables).build())
+                .withMessageContainingAll("SPILLWAY_STORE_LONGEST_RETENTION", "store.max-retention");
+    }
+
+    @Test
     void theInstallerKnowsEveryRemovedKey() throws IOException {
         List<String> script = Files.readAllLines(Path.of("src/package/check-format.sh"));
 
