@@ -5,9 +5,11 @@ import java.util.Optional;
 import java.util.UUID;
 
 import io.micronaut.core.annotation.Nullable;
+import io.micronaut.http.HttpStatus;
 import io.micronaut.http.annotation.Body;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Post;
+import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
@@ -35,6 +37,10 @@ public class RecallController {
     @Needs(Role.AUTHOR)
     RecallAnswer recall(@Body Wanted wanted) throws ObjectStoreException {
         ContainerName bucket = RequestNamespace.qualifyBucket(wanted.bucket());
+        if (wanted.key() == null) {
+            throw new HttpStatusException(HttpStatus.BAD_REQUEST,
+                    "the field key is missing; to recall the objects with a prefix, use POST /v1/recall-jobs");
+        }
         ObjectKey key = Parameter.read(ObjectKey::new, wanted.key());
         Optional<Instant> stays = Parameter.parsePinnedUntil(wanted.stays());
         var speed = RecallJobController.parseSpeed(wanted.speed());

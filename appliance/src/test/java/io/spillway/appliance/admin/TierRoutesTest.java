@@ -826,6 +826,9 @@ class TierRoutesTest {
         tier.createBucket("raw-1");
         assertThatExceptionOfType(RefusedException.class)
                 .isThrownBy(() -> recall(Map.of("bucket", "raw-1", "key", "k"))).withMessageContaining("k");
+        assertThatExceptionOfType(RefusedException.class)
+                .isThrownBy(() -> recall(Map.of("bucket", "raw-1", "prefix", "k")))
+                .withMessageContaining("/v1/recall-jobs");
         addCold();
         assertThatExceptionOfType(RefusedException.class)
                 .isThrownBy(() -> client.post("/v1/policy-plans", Map.of()))

@@ -403,6 +403,8 @@ class ClientCommandTest {
         }
         assertThat(CommandRun.of("policy", "run", "s3-lifecycle:photos", "--data", data).err().replaceAll("\\s+", " "))
                 .contains("spillway policy run s3-lifecycle.");
+        assertThat(CommandRun.of("policy", "run", "./photos.yaml", "--data", data).err().replaceAll("\\s+", " "))
+                .contains("spillway policy apply FILE");
     }
 
     @Test

@@ -55,6 +55,10 @@ public final class PolicyRunCommand extends ClientCommand {
 
     @Override
     public Integer call() throws Exception {
+        if (name.contains(".") || name.contains("/")) {
+            throw new RefusedException("\"" + name + "\" is not a policy name. To run a file, first put it in force"
+                    + " with: spillway policy apply FILE");
+        }
         try (AdminClient client = appliance.connect()) {
             RunAnswer result = run(client);
             answer.print(AdminClient.write(result),
