@@ -645,6 +645,18 @@ class TierRoutesTest {
     }
 
     @Test
+    void aBooleanAsTextIsUnderstoodOrRefused() throws Exception {
+        addCold();
+
+        String declared = client.post("/v1/targets/locations", Map.of("name", "cold", "offSite", "True"));
+
+        assertThat(AdminClient.read(declared, TargetAnswer.class).offSite()).isTrue();
+        assertThatExceptionOfType(RefusedException.class)
+                .isThrownBy(() -> client.post("/v1/targets/locations", Map.of("name", "cold", "offSite", "perhaps")))
+                .withMessageContaining("true or false");
+    }
+
+    @Test
     void anAuditFindsWhatATargetHasLost() throws Exception {
         addCold();
         tier.createBucket("raw-1");

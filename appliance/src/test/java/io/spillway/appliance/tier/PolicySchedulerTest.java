@@ -114,6 +114,32 @@ class PolicySchedulerTest {
         }
     }
 
+    /** Releases up to format 26 stored this timing for a policy that was run from a file. */
+    @Test
+    void anUnscheduledPolicyRunsOnlyOnDemandUntilItIsApplied(@TempDir Path folder) throws Exception {
+        Clock clock = Clock.systemUTC();
+        try (TierOnDisk node = TierOnDisk.open(folder, NodeIdentity.fresh(clock), clock)) {
+            TierOnDisk.Tier tier = node.routes();
+            String text = """
+                    apiVersion: spillway/v1
+                    policy: once
+                    applies: { account: default, containers: ["raw-*"] }
+                    rules: [{ name: all, when: object.age > days(1), then: { hold: {} } }]
+                    """;
+            tier.policies().register(
+                    ((CheckResult.Accepted) tier.policies().check(NamespaceName.DEFAULT, text)).policy(), text);
+            tier.records().setTiming("once",
+                    new PolicyRecords.Timing(Optional.empty(), Instant.parse("9999-01-01T00:00:00Z")));
+
+            tier.runs().requestRun("once", Optional.empty());
+            assertThat(tier.runs().runDue()).isOne();
+            assertThat(tier.runs().nextRunTime("once")).isEmpty();
+
+            node.applyByPlan("once");
+            assertThat(tier.runs().nextRunTime("once")).isPresent();
+        }
+    }
+
     /** Tried again and again, it kept every other policy from running. */
     @Test
     void aRunThatFailsByADefectEndsAndTheOthersHaveTheirTurn(@TempDir Path folder) throws Exception {

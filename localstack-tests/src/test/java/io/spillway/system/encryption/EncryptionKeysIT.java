@@ -194,7 +194,7 @@ class EncryptionKeysIT {
             site.assertText("inline", 100, PLAIN);
             site.assertText("parts", 100_000, PLAIN);
             assertThat(CommandProcess.within("job", "show", "encrypt", "--data", launch.data()).out())
-                    .contains("versioned buckets: 1", "server-side encryption: 1");
+                    .contains("versioned buckets: 1\n", "server-side encryption: 1\n");
             assertThat(site.s3
                     .copyObject(copy -> copy.sourceBucket("versioned").sourceKey("stays").destinationBucket("versioned")
                             .destinationKey("stays").serverSideEncryption("AES256"))

@@ -43,7 +43,10 @@ import org.slf4j.LoggerFactory;
  * after a restart, and one run makes up for all that were missed. S3 lifecycle rules have a queue of their own.
  */
 public final class PolicyScheduler implements AutoCloseable {
-    /** The schedule start that marks a policy as on-demand only. Applying the policy starts its schedule. */
+    /**
+     * Releases up to format 26 stored this schedule start for a policy that was run from a file. Such a policy runs
+     * only on demand until it is applied.
+     */
     static final Instant UNSCHEDULED = Instant.parse("9999-01-01T00:00:00Z");
     /** More queued runs suggest a runaway script. */
     private static final int MAX_QUEUED_RUNS = 16;
