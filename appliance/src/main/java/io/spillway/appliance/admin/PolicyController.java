@@ -241,7 +241,7 @@ public class PolicyController {
 
     @Get("/{policy}/runs/{run}")
     @Needs(Role.VIEWER)
-    public RunAnswer look(@PathVariable String policy, @PathVariable long run) throws ObjectStoreException {
+    RunAnswer look(@PathVariable String policy, @PathVariable long run) throws ObjectStoreException {
         PolicyRunRecord found = find(policy, run);
         return runAnswers.of(found, countIntents(found));
     }
@@ -249,7 +249,7 @@ public class PolicyController {
     /** Waits up to a timeout for the run's pending and due moves; {@code settled} reports whether they finished. */
     @Post("/{policy}/runs/{run}/settle")
     @Needs(Role.AUTHOR)
-    public RunAnswer settle(@PathVariable String policy, @PathVariable long run, @Body Patience patience)
+    RunAnswer settle(@PathVariable String policy, @PathVariable long run, @Body Patience patience)
             throws ObjectStoreException, InterruptedException {
         PolicyRunRecord found = find(policy, run);
         boolean settled = runProgress.settle(found,
@@ -377,5 +377,5 @@ public class PolicyController {
 
     /** How long to wait at most. */
     @Serdeable
-    public record Patience(int seconds) {}
+    record Patience(int seconds) {}
 }

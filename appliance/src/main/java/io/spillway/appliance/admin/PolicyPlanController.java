@@ -102,7 +102,7 @@ public class PolicyPlanController {
     /** Returns the progress and result of a plan. */
     @Get("/{plan}")
     @Needs(Role.VIEWER)
-    public PlanAnswer look(@PathVariable String plan) {
+    PlanAnswer look(@PathVariable String plan) {
         return toAnswer(find(plan));
     }
 

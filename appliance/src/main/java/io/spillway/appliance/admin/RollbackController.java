@@ -126,7 +126,7 @@ class RollbackController {
                 "the earlier content of " + Plural.count(gone, "key") + " no longer exists");
         try {
             plan = plan.require(JobClaims.SCOPE, what.prefix().isEmpty() || job.planned().changes() + gone > 0
-                    || recalls.listKeys(what.bucket(), what.prefix(), Optional.empty()).stream()
+                    || recalls.listKeys(what.bucket(), what.prefix()).stream()
                             .anyMatch(key -> !what.exact() || key.value().equals(what.prefix())),
                     "no key matches the selection, now or at that time; check --key or --prefix");
             byVersions = !history.state(what.container()).covers(what.moment());

@@ -302,7 +302,7 @@ public class TargetController {
 
     /** Which target is meant. */
     @Serdeable
-    public record TargetName(@Nullable String name) {
+    record TargetName(@Nullable String name) {
         String given() {
             return RequestNamespace.qualify(name == null ? "" : name);
         }

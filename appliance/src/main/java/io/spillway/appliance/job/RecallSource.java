@@ -1,7 +1,6 @@
 package io.spillway.appliance.job;
 
 import java.util.List;
-import java.util.Optional;
 
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.job.JobState;
@@ -48,7 +47,7 @@ record RecallSource(Recalls recalls) implements JobSource {
             return false;
         }
         try {
-            return !recalls.listKeys(selection.bucket().get().name(), selection.prefix(), Optional.empty()).isEmpty();
+            return !recalls.listKeys(selection.bucket().get().name(), selection.prefix()).isEmpty();
         } catch (ObjectStoreException _) {
             return false;
         }

@@ -15,7 +15,6 @@ import io.spillway.admin.ServicesAnswer.VolumeService;
 import io.spillway.admin.call.ClusterCalls;
 import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.ApplianceOptions;
-import io.spillway.cli.common.Confirmation;
 import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.common.Waiting;
@@ -82,13 +81,6 @@ abstract class ServiceVerbs extends ConsoleCommand {
         return changeServiceState(id, ClusterCalls.unmark(id), appliance, id + " is back in service");
     }
 
-    int declareLost(String id, Confirmation confirmation, ApplianceOptions appliance) throws Exception {
-        confirmation.require("Replicas on volume " + id
-                + " will be abandoned. Data with no replica elsewhere is lost.");
-        return changeServiceState(id, ClusterCalls.mark(id, "lost"), appliance, "volume " + id
-                + " is declared lost, and its replicas are being rebuilt; see: spillway job show repair");
-    }
-
     private int beginDrain(String id, Call<ServicesAnswer> call, Waiting waiting, AnswerOptions answer,
             ApplianceOptions appliance, String begun) throws Exception {
         try (AdminClient client = appliance.connect()) {
@@ -115,7 +107,7 @@ abstract class ServiceVerbs extends ConsoleCommand {
         }
     }
 
-    private int changeServiceState(String id, Call<ServicesAnswer> call, ApplianceOptions appliance, String done)
+    int changeServiceState(String id, Call<ServicesAnswer> call, ApplianceOptions appliance, String done)
             throws Exception {
         try (AdminClient client = appliance.connect()) {
             ServicesAnswer services = mark(client, id, call);

@@ -59,6 +59,9 @@ public final class VolumeCommand extends ServiceVerbs {
                     "  spillway volume abandon 0b1c7f0e"})
     int abandon(@Parameters(paramLabel = "ID", description = ID_HELP) String id, @Mixin Confirmation confirmation,
             @Mixin ApplianceOptions appliance) throws Exception {
-        return declareLost(id, confirmation, appliance);
+        confirmation.require("Replicas on volume " + id
+                + " will be abandoned. Data with no replica elsewhere is lost.");
+        return changeServiceState(id, ClusterCalls.mark(id, "lost"), appliance, "volume " + id
+                + " is declared lost, and its replicas are being rebuilt; see: spillway job show repair");
     }
 }

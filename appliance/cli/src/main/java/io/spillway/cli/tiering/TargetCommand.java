@@ -281,7 +281,7 @@ public final class TargetCommand extends ConsoleCommand {
                 if (confirmation.isGiven()) {
                     answer.printNotice(formatEvacuationPlan(now));
                 }
-                now = client.call(TargetCalls.evacuate(name, to.get(), false));
+                now = client.call(TargetCalls.evacuate(name, to.get()));
             }
             String emptied = now.target();
             ActivityWatch watch = new ActivityWatch(client,

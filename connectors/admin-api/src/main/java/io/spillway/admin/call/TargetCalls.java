@@ -115,9 +115,8 @@ public final class TargetCalls {
         return Call.get(EvacuationAnswer.class, "/v1/evacuations/%s", target).with(query);
     }
 
-    public static Call<EvacuationAnswer> evacuate(String target, String to, boolean paused) {
-        return Call.post(EvacuationAnswer.class, "/v1/evacuations")
-                .with(Map.of("target", target, "to", to, "paused", paused));
+    public static Call<EvacuationAnswer> evacuate(String target, String to) {
+        return Call.post(EvacuationAnswer.class, "/v1/evacuations").with(Map.of("target", target, "to", to));
     }
 
     public static Call<PriceAnswer[]> prices() {

@@ -46,8 +46,8 @@ import org.jspecify.annotations.Nullable;
 public final class Recalls {
     /** How long rules leave a recalled object here when the request does not say. */
     public static final Duration DEFAULT_PIN_DURATION = Duration.ofDays(30);
-    /** The batch size of a recall by prefix. Each object takes two log entries. */
-    public static final int PAGE_SIZE = 200;
+    /** Callers only check whether a selection matches anything, so one page of keys is enough. */
+    private static final int PAGE_SIZE = 200;
     /** Each object takes several log entries, so small ones are not limited by bandwidth. */
     private static final int ASSUMED_OBJECTS_PER_SECOND = 100;
 
@@ -156,12 +156,11 @@ public final class Recalls {
                 .flatMap(RecallWriter::failureReason);
     }
 
-    /** The next keys that begin with the prefix; fewer than {@link #PAGE_SIZE} are the last. */
-    public List<ObjectKey> listKeys(ContainerName bucket, String prefix, Optional<ObjectKey> after)
-            throws ObjectStoreException {
+    /** Returns the first keys that begin with the prefix. */
+    public List<ObjectKey> listKeys(ContainerName bucket, String prefix) throws ObjectStoreException {
         return candidates.page(bucket(bucket).ref(),
-                new Candidates.CandidateFilter.Matching(new Predicate.KeyStartsWith(prefix), clock.instant()), after,
-                PAGE_SIZE)
+                new Candidates.CandidateFilter.Matching(new Predicate.KeyStartsWith(prefix), clock.instant()),
+                Optional.empty(), PAGE_SIZE)
                 .stream().map(candidate -> candidate.generation().key()).toList();
     }
 
