@@ -42,7 +42,8 @@ final class TrainingCommands {
                 List.of("target", "list"), List.of("target", "probe", "cold"), List.of("policy", "check", policy),
                 List.of("policy", "plan", policy),
                 // Without a policy the files are stored locally, and with one they go straight into packs.
-                List.of("bucket", "import", share, "share/local", "--wait", "--yes"), List.of("policy", "apply", policy, "--yes"),
+                List.of("bucket", "import", share, "share/local", "--wait", "--yes"),
+                List.of("policy", "apply", policy, "--yes"),
                 List.of("bucket", "import", share, "share", "--wait", "--yes"),
                 List.of("bucket", "offload", share, "share/offloaded", "--wait", "--yes"),
                 List.of("bucket", "offload", share, "share/offloaded", "--wait", "--yes"),

@@ -262,9 +262,10 @@ class EvacuationRoutesTest {
         encrypt("cold");
         Path key = Files.writeString(folder.resolve("key"),
                 tier.routes().encryption().rotateRecoveryKey().result().text());
-        List<String> words = new ArrayList<>(List.of("backup", "restore", "--rehearse", "--from", "cold", "--type", "directory",
-                "--path", folder.resolve("cold").toString(), "--recovery-key", key.toString(), "--data",
-                folder.resolve("again").toString()));
+        List<String> words = new ArrayList<>(
+                List.of("backup", "restore", "--rehearse", "--from", "cold", "--type", "directory",
+                        "--path", folder.resolve("cold").toString(), "--recovery-key", key.toString(), "--data",
+                        folder.resolve("again").toString()));
         StringWriter said = new StringWriter();
 
         assertThat(SpillwayCommand.run(new PrintWriter(said), new PrintWriter(said), words.toArray(String[]::new)))

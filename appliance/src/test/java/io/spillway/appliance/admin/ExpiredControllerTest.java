@@ -77,7 +77,8 @@ class ExpiredControllerTest {
 
     private static Map<?, ?> restore(Path folder) throws Exception {
         StringWriter out = new StringWriter();
-        int _ = SpillwayCommand.run(new PrintWriter(out), new PrintWriter(System.err), "backup", "restore", "--from", "cold",
+        int _ = SpillwayCommand.run(new PrintWriter(out), new PrintWriter(System.err), "backup", "restore", "--from",
+                "cold",
                 "--type", "directory", "--path", folder.resolve("target").toString(), "--data",
                 folder.resolve("again/data").toString(), "--recovery-key", SuppliedKey.FILE, "--yes", "--json");
         return AdminClient.read(out.toString(), Map.class);

@@ -183,8 +183,10 @@ class BillCommandsTest {
                       STANDARD_IA: { storage: 0.001, put: 0 }
                 """);
 
-        assertThat(CommandRun.of("target", "prices", "list").out()).contains("aws:eu-west-3:DEEP_ARCHIVE", "b2:us-west:standard");
-        assertThat(CommandRun.of("target", "prices", "show", "aws:us-east-1:GLACIER").out()).contains("restore, bulk, up to 12 h",
+        assertThat(CommandRun.of("target", "prices", "list").out()).contains("aws:eu-west-3:DEEP_ARCHIVE",
+                "b2:us-west:standard");
+        assertThat(CommandRun.of("target", "prices", "show", "aws:us-east-1:GLACIER").out()).contains(
+                "restore, bulk, up to 12 h",
                 "billed for 90 days at least", "billed with 40 KiB more");
         assertThat(CommandRun.of("target", "prices", "check", contract).out())
                 .contains("is valid; it has prices for 1 storage class");
@@ -372,7 +374,8 @@ class BillCommandsTest {
 
     @Test
     void aRegionWithoutKnownPricesPassesTheCheck() throws Exception {
-        assertThat(CommandRun.of("target", "prices", "check", book("USD", "aws", "ap-southeast-7", "STANDARD_IA")).code())
+        assertThat(
+                CommandRun.of("target", "prices", "check", book("USD", "aws", "ap-southeast-7", "STANDARD_IA")).code())
                 .isZero();
     }
 

@@ -216,7 +216,8 @@ class ClientCommandTest {
                 .replaceFirst(right -> right.group().equals("-2") ? "-3" : "-2");
         Path wrong = Files.writeString(folder.resolve("wrong-key"), mistyped);
 
-        assertThat(CommandRun.of("key", "recovery", "check", "--recovery-key", wrong, "--data", data).code()).isEqualTo(1);
+        assertThat(CommandRun.of("key", "recovery", "check", "--recovery-key", wrong, "--data", data).code())
+                .isEqualTo(1);
         assertThat(CommandRun.of("status", "--data", data).out()).contains("ALARM  recovery key");
         CommandRun checked = CommandRun.of("key", "recovery", "check", "--recovery-key", first, "--data", data);
 
@@ -226,7 +227,8 @@ class ClientCommandTest {
         assertThat(CommandRun.of("key", "recovery", "rotate", "--data", data).err()).contains("Nothing was done");
         Path second = keyOf(CommandRun.of("key", "recovery", "rotate", "--yes", "--json", "--data", data));
         assertThat(CommandRun.of("status", "--data", data).out()).contains("ALARM  recovery key");
-        assertThat(CommandRun.of("key", "recovery", "check", "--recovery-key", first, "--data", data).code()).isEqualTo(1);
+        assertThat(CommandRun.of("key", "recovery", "check", "--recovery-key", first, "--data", data).code())
+                .isEqualTo(1);
         assertThat(CommandRun.of("key", "recovery", "check", "--recovery-key", second, "--data", data).code()).isZero();
         assertThat(CommandRun.of("status", "--data", data).out()).doesNotContain("recovery key");
     }

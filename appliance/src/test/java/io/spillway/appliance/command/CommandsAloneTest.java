@@ -50,7 +50,8 @@ class CommandsAloneTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"object explain", "object explain bucket-only", "key create", "statsu", "target add x",
-            "object recall bucket-only", "object recall a/b --prefix c", "policy run", "policy run f --at noon", "status --nonsense"})
+            "object recall bucket-only", "object recall a/b --prefix c", "policy run", "policy run f --at noon",
+            "status --nonsense"})
     void aCommandWrittenWronglySaysWhatIsWrongAndWhereHelpIs(String command) {
         CommandRun run = CommandRun.of((Object[]) command.split(" "));
 
@@ -69,6 +70,7 @@ class CommandsAloneTest {
 
     @Test
     void theVersionIsPrinted() {
-        assertThat(CommandRun.of("node", "version").out()).startsWith("spillway ").contains("Java " + Runtime.version());
+        assertThat(CommandRun.of("node", "version").out()).startsWith("spillway ")
+                .contains("Java " + Runtime.version());
     }
 }

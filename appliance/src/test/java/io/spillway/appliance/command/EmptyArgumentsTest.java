@@ -23,7 +23,8 @@ class EmptyArgumentsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"key create --account a --bucket", "key create --account a --bucket films --prefix",
-            "key create --account a --expires", "object expired drop films --yes --prefix", "object expired drop films --yes",
+            "key create --account a --expires", "object expired drop films --yes --prefix",
+            "object expired drop films --yes",
             "site divergent drop films --yes --prefix", "policy resume s3-lifecycle --account"})
     void aCommandThatDeletesOrGrantsRefusesIt(String words) {
         CommandRun run = run(words);
@@ -41,7 +42,8 @@ class EmptyArgumentsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"object expired list films --prefix", "object recall films --prefix", "namespace create lab --domain"})
+    @ValueSource(strings = {"object expired list films --prefix", "object recall films --prefix",
+            "namespace create lab --domain"})
     void otherCommandsAcceptIt(String words) {
         assertThat(run(words).code()).isEqualTo(ExitCode.UNREACHABLE);
     }

@@ -51,8 +51,9 @@ class HeldObjectRestoreTest extends DisasterScenario {
     /** Rehearses a restore, and returns how many backups of the bucket it has downloaded. */
     private long countDownloads(int lostObjects) throws Exception {
         Path data = folder.resolve("rehearsal");
-        List<Object> words = new ArrayList<>(List.of("backup", "restore", "--rehearse", "--from", "cold", "--type", "directory",
-                "--path", folder.resolve("cold"), "--data", data));
+        List<Object> words = new ArrayList<>(
+                List.of("backup", "restore", "--rehearse", "--from", "cold", "--type", "directory",
+                        "--path", folder.resolve("cold"), "--data", data));
         if (Files.exists(folder.resolve("recovery"))) {
             words.addAll(List.of("--recovery-key", folder.resolve("recovery")));
         }

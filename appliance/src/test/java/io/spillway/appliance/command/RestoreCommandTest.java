@@ -127,7 +127,8 @@ class RestoreCommandTest {
 
     private CommandRun restore(String... more) {
         return CommandRun.of(Stream.concat(
-                Stream.of("backup", "restore", "--from", "cold", "--type", "directory", "--path", folder.resolve("target"),
+                Stream.of("backup", "restore", "--from", "cold", "--type", "directory", "--path",
+                        folder.resolve("target"),
                         "--data", folder.resolve(List.of(more).contains("--yes") ? "restored" : "second")),
                 Stream.of(more)).toArray());
     }

@@ -103,7 +103,8 @@ class TieredObjectCommandsTest {
         audit("proven");
         assertThat(spillway("object", "explain", "proven/a")).contains("last verified a full read, ",
                 "last listed present with the correct size, ");
-        assertThat(spillway("object", "explain", "proven/b", "--json")).contains("\"proof\":{\"grade\":\"whole\",\"at\":",
+        assertThat(spillway("object", "explain", "proven/b", "--json")).contains(
+                "\"proof\":{\"grade\":\"whole\",\"at\":",
                 "\"listed\":\"");
 
         Files.delete(pack("proven"));
@@ -118,7 +119,8 @@ class TieredObjectCommandsTest {
         tiered("missing");
         Files.delete(pack("missing"));
 
-        CommandRun failed = CommandRun.of("object", "recall", "missing/a", "--wait", "--timeout", "3m", "--data", folder);
+        CommandRun failed = CommandRun.of("object", "recall", "missing/a", "--wait", "--timeout", "3m", "--data",
+                folder);
         assertThat(failed.code()).isOne();
         assertThat(failed.err().replaceAll("\\s+", " ")).contains("recall failed", "target missing", "object explain");
     }
@@ -158,7 +160,8 @@ class TieredObjectCommandsTest {
         assertThat(spillway("object", "recall", "planned", "--prefix=none", "--plan")).contains("no selected object");
         assertThat(spillway("job", "list", "--kind", "recall")).doesNotContain("planned");
 
-        assertThat(CommandRun.of("object", "recall", "planned/a", "--plan", "--data", folder).err().replaceAll("\\s+", " "))
+        assertThat(CommandRun.of("object", "recall", "planned/a", "--plan", "--data", folder).err().replaceAll("\\s+",
+                " "))
                 .contains("nothing was recalled", "spillway object recall planned --prefix a --plan");
         assertThat(spillway("object", "explain", "planned/a")).doesNotContain("stays");
     }

@@ -87,6 +87,7 @@ class FunctionPermissionsTest implements Deployments {
 
     @Override
     public byte[] module(Deployment function) {
-        return assertDoesNotThrow(() -> Files.readAllBytes(Path.of("../core-cluster/functions/examples/wasm/tagger.wasm")));
+        return assertDoesNotThrow(
+                () -> Files.readAllBytes(Path.of("../core-cluster/functions/examples/wasm/tagger.wasm")));
     }
 }

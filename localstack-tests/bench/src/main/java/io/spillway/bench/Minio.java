@@ -61,7 +61,8 @@ final class Minio implements AutoCloseable {
             throws IOException, InterruptedException {
         if (NetworkInterface.getByInetAddress(InetAddress.ofLiteral(HOST)) == null) {
             throw new IOException(
-                    "MinIO needs a network namespace with the address " + HOST + "; use localstack-tests/bench/run.sh --only minio");
+                    "MinIO needs a network namespace with the address " + HOST
+                            + "; use localstack-tests/bench/run.sh --only minio");
         }
         return start(program, folder, IntStream.range(0, nodes)
                 .mapToObj(node -> URI.create("http://" + HOST + ":" + (FIRST_PORT + node))).toList(), environment);

@@ -81,7 +81,8 @@ final class TieringDriver {
     /** Backs up all metadata, and reports the cost. The time includes the command's start and polling. */
     void backUp(Appliance appliance, String what, Report report) throws IOException, InterruptedException {
         ProcessUsage before = ProcessUsage.of(appliance.pid());
-        Run run = measured(Pattern.compile("\"bytes\":([0-9]+)"), List.of("backup", "create", "--to", TARGET, "--json"));
+        Run run = measured(Pattern.compile("\"bytes\":([0-9]+)"),
+                List.of("backup", "create", "--to", TARGET, "--json"));
         report.add(new Figure(what, "MiB", run.due() / (double) (1 << 20)));
         report.add(new Figure(what, "s", run.seconds()));
         report.add(new Figure(what, "CPU s", ProcessUsage.of(appliance.pid()).since(before).cpuSeconds()));

@@ -97,7 +97,8 @@ record TreeTransfers(Testbed bed, TreeOptions options, LineOptions lineOptions, 
             String bucket = name(side);
             tier.allowMoves(bucket);
             tree.readIntoPageCache();
-            LineMeter.Work<String> importTree = () -> bed.spillway(node, "bucket", "import", tree.root().toString(), bucket,
+            LineMeter.Work<String> importTree = () -> bed.spillway(node, "bucket", "import", tree.root().toString(),
+                    bucket,
                     "--wait", "--yes");
             double releasedBefore = node.metric("spillway_tier_released_objects_total");
             Cost imported = measure(side, "import", node, importTree);
@@ -118,7 +119,8 @@ record TreeTransfers(Testbed bed, TreeOptions options, LineOptions lineOptions, 
                 bed.spillway(node, "target", "cache", "clear");
                 double recalledBefore = node.metric("spillway_tier_recalled_objects_total");
                 measure(side, "recall", node,
-                        () -> bed.spillway(node, "object", "recall", bucket, "--prefix=", "--keep-local", "7d", "--wait", "--yes"));
+                        () -> bed.spillway(node, "object", "recall", bucket, "--prefix=", "--keep-local", "7d",
+                                "--wait", "--yes"));
                 requireAll(node, "spillway_tier_recalled_objects_total", recalledBefore);
                 Path copy = folder.resolve(bucket + "-recalled");
                 export(node, bucket, copy);

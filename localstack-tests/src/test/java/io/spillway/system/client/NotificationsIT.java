@@ -47,7 +47,8 @@ class NotificationsIT {
             CommandProcess refused = CommandProcess.within("webhook", "add", "hook", url, "--data", data);
             assertThat(refused.code()).isEqualTo(1);
             assertThat(refused.err()).contains("inside the network", "--allow-private");
-            CommandProcess added = CommandProcess.within("webhook", "add", "hook", url, "--allow-private", "--data", data);
+            CommandProcess added = CommandProcess.within("webhook", "add", "hook", url, "--allow-private", "--data",
+                    data);
             assertThat(added.out()).as(added.err()).contains("arn:spillway:sqs:::hook");
             assertThat(CommandProcess.within("webhook", "test", "hook", "--data", data).code()).isZero();
             assertThat(events.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS)).contains("s3:TestEvent");
@@ -65,7 +66,8 @@ class NotificationsIT {
                     .allMatch(event -> event.matches(".*\"x-amz-request-id\":\"[0-9A-F]{16}\".*"));
             assertThat(told).allMatch(event -> event.contains(".jpg"));
             assertThat(CommandProcess.within("webhook", "list", "--data", data).out()).contains("hook", "up to date");
-            assertThat(CommandProcess.within("bucket", "usage", "--recount", "--data", data).out()).contains("are correct");
+            assertThat(CommandProcess.within("bucket", "usage", "--recount", "--data", data).out())
+                    .contains("are correct");
             assertThat(CommandProcess.within("bucket", "usage", "--data", data).out()).contains("events");
         } finally {
             receiver.stop(0);

@@ -47,6 +47,7 @@ class PermissionsIT {
         assertThat(spillway(appliance,
                 "bucket access explain explicit-deny/k --action GetObject --context aws:SourceIp=127.0.0.9"))
                 .contains("Denied: statement 1");
-        assertThat(spillway(appliance, "bucket access explain explicit-deny --action Get")).contains("no operation needs");
+        assertThat(spillway(appliance, "bucket access explain explicit-deny --action Get"))
+                .contains("no operation needs");
     }
 }

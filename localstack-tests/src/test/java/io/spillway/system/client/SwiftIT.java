@@ -42,7 +42,8 @@ class SwiftIT {
         try (ApplianceProcess node = start()) {
             IdentityScripts.run(python, "swift_api.py", node, data(), login(node), "after_restart");
             Path exported = folder.resolve("exported");
-            CommandProcess export = CommandProcess.within("bucket", "export", "exported", exported, "--checksum", "--wait",
+            CommandProcess export = CommandProcess.within("bucket", "export", "exported", exported, "--checksum",
+                    "--wait",
                     "--data", data());
             assertThat(export.code()).as(export.toString()).isNotZero();
             assertThat(export.toString()).contains("Swift segments").doesNotContain("slo", "dlo");

@@ -115,7 +115,8 @@ class FunctionTriggersIT {
     }
 
     private static void deploy(Path data) {
-        ask(data, "function", "deploy", "../core-cluster/functions/examples/wasm/tagger.wasm", "--name", "tagger", "--on",
+        ask(data, "function", "deploy", "../core-cluster/functions/examples/wasm/tagger.wasm", "--name", "tagger",
+                "--on",
                 "created:photos");
     }
 

@@ -65,7 +65,8 @@ class OperatorMessagesIT {
                 String printed = cli.done("object explain films/" + key).split("spillway object expired restore ", 2)[1]
                         .strip();
                 assertThat(CommandProcess
-                        .within((Object[]) ("object expired restore --data " + data + " " + printed).split(" ", -1)).out())
+                        .within((Object[]) ("object expired restore --data " + data + " " + printed).split(" ", -1))
+                        .out())
                         .startsWith("restored: 1,");
                 assertThat(bucket.read(key)).isPresent();
             }

@@ -61,7 +61,8 @@ class RollingUpgradeIT {
             nodes.awaitEqualFiles();
             underLoad(nodes, 2, "finish", () -> {
                 upgradeToEmbedded(nodes, 1);
-                assertThat(ask(nodes.data(1), "cluster", "upgrade", "finish", "--yes")).matches(finish -> finish.code() == 0);
+                assertThat(ask(nodes.data(1), "cluster", "upgrade", "finish", "--yes"))
+                        .matches(finish -> finish.code() == 0);
             });
             nodes.awaitEqualFiles();
 

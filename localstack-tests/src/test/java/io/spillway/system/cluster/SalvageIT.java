@@ -90,7 +90,8 @@ class SalvageIT {
             await(nodes, "done, 153 restored, 2 rebuilt, 1 doubtful", "bucket", "salvage", "photos");
             assertThat(nodes.chunks(0)).containsAll(chunks);
             await(nodes, "salvage photos --discard", "status", "--json");
-            await(nodes, "Check bucket photos-salvaged, then run: spillway bucket salvage photos --discard", "bucket", "salvage");
+            await(nodes, "Check bucket photos-salvaged, then run: spillway bucket salvage photos --discard", "bucket",
+                    "salvage");
             await(nodes, "discarded", "bucket", "salvage", "photos", "--discard", "--yes");
 
             assertThat(nodes.chunks(0)).doesNotContainAnyElementsOf(chunks);

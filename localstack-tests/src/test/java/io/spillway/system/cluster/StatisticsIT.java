@@ -30,7 +30,8 @@ class StatisticsIT {
     }
 
     private static long sinceUpload(Nodes nodes, int asked) {
-        return Pattern.compile("\"receivedBytes\":([^,]+)").matcher(nodes.spillway(asked, "cluster", "stats", "--json")).results()
+        return Pattern.compile("\"receivedBytes\":([^,]+)").matcher(nodes.spillway(asked, "cluster", "stats", "--json"))
+                .results()
                 .dropWhile(point -> Double.parseDouble(point.group(1)) < 1 << 19).count();
     }
 }

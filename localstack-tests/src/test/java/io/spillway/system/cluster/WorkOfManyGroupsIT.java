@@ -100,7 +100,8 @@ class WorkOfManyGroupsIT {
                                         .events(Event.S3_OBJECT_CREATED).build())));
             }
         }
-        ask("function", "deploy", "../core-cluster/functions/examples/wasm/tagger.wasm", "--name", "tagger", "--on", "created:raw-1",
+        ask("function", "deploy", "../core-cluster/functions/examples/wasm/tagger.wasm", "--name", "tagger", "--on",
+                "created:raw-1",
                 "--on", "created:raw-2");
         Files.writeString(folder.resolve("recovery-key"), ask("target", "add", "cold", "--type", "directory", "--path",
                 folder.resolve("cold"), "--off-site").get("recoveryKey").asText());
@@ -163,7 +164,8 @@ class WorkOfManyGroupsIT {
         Thread.sleep(Duration.ofSeconds(1));
         ask("policy", "run", "archive", "--at", later());
         Poll.awaitThat("the budget to hold every leader", TIMEOUT, () -> IntStream.rangeClosed(1, GROUPS)
-                .allMatch(group -> ask("object", "explain", "raw-" + group + "/over-budget0").toString().contains("budget of")));
+                .allMatch(group -> ask("object", "explain", "raw-" + group + "/over-budget0").toString()
+                        .contains("budget of")));
         assertThat(ask("status").findValue("movedToday").asInt()).isEqualTo(moved);
         ask("target", "limit", "cold", "--budget", "none");
         runPolicy();
@@ -303,7 +305,8 @@ class WorkOfManyGroupsIT {
 
     private void oneNodeRestoresAll() throws Exception {
         Path data = folder.resolve("restored");
-        CommandProcess restore = CommandProcess.run(TIMEOUT, "backup", "restore", "--from", "cold", "--type", "directory",
+        CommandProcess restore = CommandProcess.run(TIMEOUT, "backup", "restore", "--from", "cold", "--type",
+                "directory",
                 "--path",
                 folder.resolve("cold"), "--yes", "--master-key", nodes.data(0).resolve("master.key"), "--recovery-key",
                 folder.resolve("recovery-key"), "--data", data);

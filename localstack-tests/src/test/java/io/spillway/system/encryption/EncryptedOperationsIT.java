@@ -76,7 +76,8 @@ class EncryptedOperationsIT {
                         .collect(Collectors.joining(",", "volumes=", "")));
         try (Site site = new Site(launch).withBucket()) {
             site.putAll();
-            List<String> volumes = site.ask("object", "explain", BUCKET + "/customer").at("/placement/metachunks/0/chunks")
+            List<String> volumes = site.ask("object", "explain", BUCKET + "/customer")
+                    .at("/placement/metachunks/0/chunks")
                     .findValuesAsText("volume");
             assertThat(volumes).hasSize(width);
             wipe(data, volumes.getFirst());
@@ -85,7 +86,8 @@ class EncryptedOperationsIT {
             Poll.awaitThat("the repair", Site.SOON,
                     () -> Site.KINDS.keySet().stream().flatMap(kind -> Stream.of(kind, kind + 1_100_000))
                             .noneMatch(
-                                    key -> site.run("object", "explain", BUCKET + "/" + key).out().contains(volumes.getFirst())));
+                                    key -> site.run("object", "explain", BUCKET + "/" + key).out()
+                                            .contains(volumes.getFirst())));
             // Reads now depend on the rebuilt chunks.
             wipe(data, volumes.get(1));
             site.assertAllReadable();
@@ -122,7 +124,8 @@ class EncryptedOperationsIT {
                             rule -> rule.sseAlgorithm("aws:kms").kmsMasterKeyID("payroll")).build())));
             assertThat(site.ask("bucket", "import", share, BUCKET, "--wait").at("/report/identical/objects").asInt())
                     .isEqualTo(3);
-            assertThat(site.ask("bucket", "import", share, BUCKET, "--wait").at("/progress/copied/objects").asInt(-1)).isZero();
+            assertThat(site.ask("bucket", "import", share, BUCKET, "--wait").at("/progress/copied/objects").asInt(-1))
+                    .isZero();
             Path exported = Files.createDirectory(folder.resolve("exported"));
             site.ask("bucket", "export", BUCKET, exported, "--wait");
             for (int size : sizes) {
@@ -133,7 +136,8 @@ class EncryptedOperationsIT {
             String upload = source.begin("parts", S3);
             source.complete("parts", upload, source.part("parts", upload, 1, Site.text(Site.PART), PLAIN),
                     source.part("parts", upload, 2, Site.text(99), PLAIN));
-            site.ask("bucket", "import", "s3://" + BUCKET, BUCKET + "/remote", "--endpoint", source.process.s3(), "--credentials",
+            site.ask("bucket", "import", "s3://" + BUCKET, BUCKET + "/remote", "--endpoint", source.process.s3(),
+                    "--credentials",
                     source.launch.data().resolve("credentials"), "--wait");
             assertThat(site.head("remote/parts", PLAIN).ssekmsKeyId()).isEqualTo("payroll");
             assertThat(Arrays.mismatch(site.get("remote/parts", PLAIN), source.get("parts", PLAIN))).isEqualTo(-1);

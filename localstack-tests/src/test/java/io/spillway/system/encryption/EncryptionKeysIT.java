@@ -39,8 +39,9 @@ class EncryptionKeysIT {
     @Tag("faults")
     void theySurviveTieringKeyRotationRestoreAndRecall(String targetEncryption) throws Exception {
         Path target = folder.resolve("target");
-        List<Object> restore = new ArrayList<>(List.of("backup", "restore", "--yes", "--from", "cold", "--type", "directory",
-                "--path", target, "--data", folder.resolve("new")));
+        List<Object> restore = new ArrayList<>(
+                List.of("backup", "restore", "--yes", "--from", "cold", "--type", "directory",
+                        "--path", target, "--data", folder.resolve("new")));
         JsonNode recoveryKey;
         try (Site site = new Site(Site.on(folder.resolve("old"))).withBucket()) {
             site.putAll();
@@ -250,7 +251,8 @@ class EncryptionKeysIT {
                 Poll.awaitThat("a backup", Site.SOON, () -> site.run("backup", "create", "--to", target).code() == 0);
             }
         }
-        assertThat(CommandProcess.within("backup", "restore", "--yes", "--from", "plain", "--type", "directory", "--path", plain,
+        assertThat(CommandProcess.within("backup", "restore", "--yes", "--from", "plain", "--type", "directory",
+                "--path", plain,
                 "--master-key", folder.resolve("old/master.key"), "--data", folder.resolve("new")))
                 .matches(run -> run.code() == 1 && run.err().contains("--recovery-key"));
     }
@@ -264,7 +266,8 @@ class EncryptionKeysIT {
             site.ask("target", "add", "plain", "--encryption", "off", "--type", "directory", "--path", plain);
             site.ask("backup", "create", "--to", "plain");
         }
-        CommandProcess restored = CommandProcess.within("backup", "restore", "--yes", "--from", "plain", "--type", "directory",
+        CommandProcess restored = CommandProcess.within("backup", "restore", "--yes", "--from", "plain", "--type",
+                "directory",
                 "--path", plain, "--recovery-key", paper, "--trust-plain-backups", "--data", folder.resolve("new"));
         assertThat(restored.out()).as(restored.err()).contains("restored from target plain");
 

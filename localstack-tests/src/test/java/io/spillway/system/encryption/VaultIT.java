@@ -114,7 +114,8 @@ class VaultIT {
         }
         Launch restored = Site.on(folder.resolve("new")).with(connection).with(WRAP);
         List<Object> restore = new ArrayList<>(
-                List.of("backup", "restore", "--yes", "--from", "cold", "--type", "directory", "--path", folder.resolve("cold"),
+                List.of("backup", "restore", "--yes", "--from", "cold", "--type", "directory", "--path",
+                        folder.resolve("cold"),
                         "--master-key", masterKey(old), "--data", restored.data()));
         assertThat(CommandProcess.within(restore.toArray()).err()).contains("encryption.vault.address");
         restore.addAll(List.of("--set", connection[0], "--set", connection[1]));
@@ -145,7 +146,8 @@ class VaultIT {
         post("transit/keys/master/config", Map.of("min_decryption_version", 2));
         Launch restored = Site.on(folder.resolve("new")).with(connection).with(WRAP);
         assertThat(CommandProcess
-                .within("backup", "restore", "--yes", "--from", "cold", "--type", "directory", "--path", folder.resolve("cold"),
+                .within("backup", "restore", "--yes", "--from", "cold", "--type", "directory", "--path",
+                        folder.resolve("cold"),
                         "--recovery-key", paper,
                         "--data", restored.data(), "--set", connection[0], "--set", connection[1], "--set", WRAP)
                 .toString()).contains("restored from target cold");

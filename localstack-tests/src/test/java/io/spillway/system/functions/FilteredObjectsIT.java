@@ -42,7 +42,8 @@ class FilteredObjectsIT {
     }
 
     private static void deploy(String example, String trigger, Path data) {
-        assertThat(CommandProcess.within("function", "deploy", "../core-cluster/functions/examples/wasm/" + example + ".wasm",
+        assertThat(CommandProcess.within("function", "deploy",
+                "../core-cluster/functions/examples/wasm/" + example + ".wasm",
                 "--name", example, "--on", trigger, "--data", data)).matches(run -> run.code() == 0);
     }
 }

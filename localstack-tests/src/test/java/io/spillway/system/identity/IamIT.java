@@ -76,11 +76,13 @@ class IamIT {
             assertThat(CommandProcess.within("backup", "create", "--to", "cold", "--data", data).code()).isZero();
         }
         Path restored = folder.resolve("restored");
-        assertThat(CommandProcess.within("backup", "restore", "--from", "cold", "--type", "directory", "--path", cold, "--yes",
+        assertThat(CommandProcess.within("backup", "restore", "--from", "cold", "--type", "directory", "--path", cold,
+                "--yes",
                 "--master-key", data.resolve("master.key"), "--data", restored))
                 .matches(run -> run.code() == 0, "restored, with its inline object");
         try (ApplianceProcess node = ApplianceProcess.start(Launch.on(restored))) {
-            assertThat(CommandProcess.within("account", "identity", "list", "--data", restored).out()).contains("user/alice")
+            assertThat(CommandProcess.within("account", "identity", "list", "--data", restored).out())
+                    .contains("user/alice")
                     .isEqualTo(before);
             revokeTheLeakedKey(node, restored);
         }

@@ -158,7 +158,8 @@ class MountFaultsIT extends MountScenario {
 
     @Test
     void aPutFunctionGetsALargeFileWholeOrNotAtAll() throws IOException {
-        CommandProcess deploy = CommandProcess.within("function", "deploy", "../core-cluster/functions/examples/wasm/redact.wasm",
+        CommandProcess deploy = CommandProcess.within("function", "deploy",
+                "../core-cluster/functions/examples/wasm/redact.wasm",
                 "--name", "redact", "--on", "put:" + BUCKET + "/checked/", "--timeout", "2m", "--data", data());
         assertThat(deploy.code()).as(deploy.toString()).isZero();
         mount.sh("mkdir checked; yes $(seq 100) | head -c 20M >../text; dd if=../text of=checked/fits bs=1M count=9");
@@ -173,7 +174,8 @@ class MountFaultsIT extends MountScenario {
 
     @Test
     void writingOnAfterAFunctionChangedTheFileIsExactOrFails() throws IOException {
-        CommandProcess deploy = CommandProcess.within("function", "deploy", "../core-cluster/functions/examples/wasm/redact.wasm",
+        CommandProcess deploy = CommandProcess.within("function", "deploy",
+                "../core-cluster/functions/examples/wasm/redact.wasm",
                 "--name", "mask", "--on", "put:" + BUCKET + "/masked/", "--data", data());
         assertThat(deploy.code()).as(deploy.toString()).isZero();
         try (LossyProxy proxy = new LossyProxy(appliance.s3());

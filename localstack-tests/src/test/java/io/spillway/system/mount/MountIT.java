@@ -57,7 +57,8 @@ class MountIT extends MountScenario {
                 echo text >$'latin\\xe9'; chmod 640 latin*; ln -s $'caf\\xc3\\xa9' link
                 touch -h -d 2015-03-04T05:06:07.123456Z *
                 """);
-        CommandProcess export = CommandProcess.within("bucket", "export", BUCKET + "/tree", folder.resolve("exported"), "--wait",
+        CommandProcess export = CommandProcess.within("bucket", "export", BUCKET + "/tree", folder.resolve("exported"),
+                "--wait",
                 "--data", data());
 
         assertThat(export.code()).as(export.toString()).isZero();

@@ -130,7 +130,8 @@ class PackageIT {
         serve(bucket -> {
             bucket.create();
             machine.runBeside(serving, "set -- " + endpoint + " '"
-                    + Artifacts.TOP.resolve("core-cluster/functions/examples/wasm/redact.wasm") + "'\n" + script).successful();
+                    + Artifacts.TOP.resolve("core-cluster/functions/examples/wasm/redact.wasm") + "'\n" + script)
+                    .successful();
             assertThat(bucket.read("file")).contains("[redacted]\nunit\n".getBytes(UTF_8));
         });
     }

@@ -215,7 +215,8 @@ final class Crawler {
             click(opener);
         }
         if (Boolean.TRUE.equals(control.get("hasFile"))) {
-            page.setInputFiles("dialog[open] [type=file]", Path.of("../core-cluster/functions/examples/wasm/hello.wasm"));
+            page.setInputFiles("dialog[open] [type=file]",
+                    Path.of("../core-cluster/functions/examples/wasm/hello.wasm"));
         }
         String input = fill(false);
         if (input.startsWith("invalid")) {

@@ -124,9 +124,11 @@ class FirstMovePagesIT {
         shows("#plan", "Rule \"by prefix\" moves 1 object");
         shows("#bill", "by prefix");
         assertThat(console.violations()).isEmpty();
-        assertThat(CommandProcess.within("bucket", "insights", "--bucket", "media", "--data", folder.resolve("data")).out())
+        assertThat(CommandProcess.within("bucket", "insights", "--bucket", "media", "--data", folder.resolve("data"))
+                .out())
                 .contains("5 objects").containsPattern("\\.mov +2 ");
-        assertThat(CommandProcess.within("bucket", "insights", "--bucket", "missing", "--data", folder.resolve("data")).code())
+        assertThat(CommandProcess.within("bucket", "insights", "--bucket", "missing", "--data", folder.resolve("data"))
+                .code())
                 .isEqualTo(1);
     }
 

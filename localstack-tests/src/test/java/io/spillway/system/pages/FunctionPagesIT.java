@@ -117,7 +117,8 @@ class FunctionPagesIT {
     }
 
     private static void deploy(Path data, String example) {
-        run(data, "function", "deploy", "../core-cluster/functions/examples/wasm/" + example + ".wasm", "--name", "job", "--retries",
+        run(data, "function", "deploy", "../core-cluster/functions/examples/wasm/" + example + ".wasm", "--name", "job",
+                "--retries",
                 0, "--max-output", "1B");
     }
 

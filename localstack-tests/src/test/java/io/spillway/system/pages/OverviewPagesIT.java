@@ -72,7 +72,8 @@ class OverviewPagesIT {
             int _ = appliance.stop();
         }
         try (ApplianceProcess _ = ApplianceProcess.start(launch)) {
-            assertThat(new ObjectMapper().readTree(spillway("cluster", "stats", "--json")).at("/points/0")).isEqualTo(first);
+            assertThat(new ObjectMapper().readTree(spillway("cluster", "stats", "--json")).at("/points/0"))
+                    .isEqualTo(first);
             assertThat(spillway("cluster", "stats", "--range", "year")).contains("REQ/S", "storage in targets");
             assertThat(spillway("cluster", "stats", "--range", "week")).contains("choose hour, day, month or year");
         }

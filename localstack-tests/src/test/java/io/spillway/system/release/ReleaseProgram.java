@@ -372,7 +372,8 @@ final class ReleaseProgram {
     }
 
     private void report() throws Exception {
-        for (String words : List.of("status", "key list", "target list", "target probe plain", "object explain plain/sliced",
+        for (String words : List.of("status", "key list", "target list", "target probe plain",
+                "object explain plain/sliced",
                 "object explain local/sliced")) {
             command(words, "data");
         }

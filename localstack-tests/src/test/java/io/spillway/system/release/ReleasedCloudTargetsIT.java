@@ -66,8 +66,10 @@ class ReleasedCloudTargetsIT {
         try (ApplianceProcess appliance = serve("data", PackagedAppliance.lib()); Bucket films = films(appliance)) {
             assertReadAndAudited("data", films);
         }
-        CommandProcess restored = CommandProcess.run(Stream.concat(Stream.of("backup", "restore", "--from", "cold", "--data",
-                folder.resolve("restored"), "--master-key", folder.resolve("data/master.key"), "--yes"), place.stream())
+        CommandProcess restored = CommandProcess.run(Stream
+                .concat(Stream.of("backup", "restore", "--from", "cold", "--data",
+                        folder.resolve("restored"), "--master-key", folder.resolve("data/master.key"), "--yes"),
+                        place.stream())
                 .toArray());
         assertThat(restored.code()).as("%s", restored).isZero();
         try (ApplianceProcess appliance = serve("restored", PackagedAppliance.lib()); Bucket films = films(appliance)) {

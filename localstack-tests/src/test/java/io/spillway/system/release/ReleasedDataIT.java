@@ -205,9 +205,10 @@ class ReleasedDataIT {
     @MethodSource("targets")
     void itsBackupsRestoreWhatItsTargetHolds(Release release, String target) throws Exception {
         unpack(release);
-        List<Object> restore = new ArrayList<>(List.of("backup", "restore", "--from", target, "--type", "directory", "--path",
-                folder.resolve(target), "--data", folder.resolve("restored"), "--master-key",
-                folder.resolve("data/master.key"), "--yes"));
+        List<Object> restore = new ArrayList<>(
+                List.of("backup", "restore", "--from", target, "--type", "directory", "--path",
+                        folder.resolve(target), "--data", folder.resolve("restored"), "--master-key",
+                        folder.resolve("data/master.key"), "--yes"));
         if (release != Release.FORMAT_1) {
             restore.addAll(List.of("--recovery-key", folder.resolve("recovery-key"), "--trust-plain-backups"));
         }

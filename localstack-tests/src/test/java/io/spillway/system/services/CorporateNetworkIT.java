@@ -242,7 +242,8 @@ final class CorporateNetworkIT {
         assertThat(REQUESTS).contains("chat/hook");
 
         assertThat(
-                spillway("alert", "add", "inner", "https://inside.test:" + services.getAddress().getPort(), "--allow-private")
+                spillway("alert", "add", "inner", "https://inside.test:" + services.getAddress().getPort(),
+                        "--allow-private")
                         .code())
                 .isZero();
         assertThat(spillway("alert", "test", "inner").code()).as("the certificate is for other names").isNotZero();
@@ -253,7 +254,8 @@ final class CorporateNetworkIT {
     void importsAndTargetsReachTheirServices() throws IOException {
         Path keys = file("keys", "aws_access_key_id = id\naws_secret_access_key = secret\n");
 
-        CommandProcess imported = spillway("bucket", "import", "s3://old", "new", "--endpoint", "https://source.outside.test",
+        CommandProcess imported = spillway("bucket", "import", "s3://old", "new", "--endpoint",
+                "https://source.outside.test",
                 "--credentials", keys, "--wait");
         CommandProcess added = spillway("target", "add", "cold", "--recovery-key", SuppliedKey.FILE, "--type", "s3",
                 "--bucket", "cold", "--endpoint",

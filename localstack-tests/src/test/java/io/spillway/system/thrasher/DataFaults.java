@@ -223,7 +223,8 @@ final class DataFaults {
     }
 
     private static void recallAmidLosses(Deployment on, ModelBucket bucket) throws Exception {
-        CommandProcess recall = on.primary.attempt(bucket.tenant.namespace, "object recall --yes --wait --timeout 20s --keep-local 0s",
+        CommandProcess recall = on.primary.attempt(bucket.tenant.namespace,
+                "object recall --yes --wait --timeout 20s --keep-local 0s",
                 bucket.name, "--prefix", ModelBucket.COLD);
         on.note("the recall exits with " + recall.code());
         if (recall.code() == 0) {

@@ -63,7 +63,8 @@ final class OperatorActions {
         if (hasJobCommand(on)) {
             bucket.facts().forEach(fact -> fact.tiered = false);
             disturb(on, bucket.tenant.namespace, on.primary
-                    .json(bucket.tenant.namespace, "object recall --yes --keep-local 0s", bucket.name, "--prefix", ModelBucket.COLD)
+                    .json(bucket.tenant.namespace, "object recall --yes --keep-local 0s", bucket.name, "--prefix",
+                            ModelBucket.COLD)
                     .get("recall").asText());
         }
         recall(on, bucket);
@@ -88,7 +89,8 @@ final class OperatorActions {
     static void recall(Deployment on, ModelBucket bucket) throws Exception {
         bucket.facts().forEach(fact -> fact.tiered = false);
         // The objects stay until a later step tiers them as of the next hour.
-        on.primary.run(bucket.tenant.namespace, "object recall --yes --wait --timeout 2m --keep-local 1m", bucket.name, "--prefix",
+        on.primary.run(bucket.tenant.namespace, "object recall --yes --wait --timeout 2m --keep-local 1m", bucket.name,
+                "--prefix",
                 ModelBucket.COLD);
         Successes.requireRecalled(on, bucket);
     }
@@ -107,7 +109,8 @@ final class OperatorActions {
         if (way.equals("held")) {
             on.applyPolicy(on.primary, tenant, bucket.name, bucket.name, "hold: {}");
         } else if (way.equals("recalled")) {
-            on.primary.run(tenant.namespace, "object recall --yes --wait --keep-local forever", bucket.name + "/" + key);
+            on.primary.run(tenant.namespace, "object recall --yes --wait --keep-local forever",
+                    bucket.name + "/" + key);
         }
         expireAll(on, bucket);
         runLifecycle(on);

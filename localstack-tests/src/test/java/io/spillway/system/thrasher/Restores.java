@@ -130,7 +130,8 @@ final class Restores {
 
     /** Returns the receipt that freeing a share needs for this target. */
     static String rehearse(Deployment on, Deployment.Target from) throws Exception {
-        return run(on, "backup restore --rehearse", List.of("--data", Files.createTempDirectory(on.folder, "rehearsal-")),
+        return run(on, "backup restore --rehearse",
+                List.of("--data", Files.createTempDirectory(on.folder, "rehearsal-")),
                 Survivors.MASTER_KEY, from).json().path("receipt").asText();
     }
 

@@ -87,7 +87,8 @@ class ExpiryIT extends TierScenario {
         var versions = client.listObjectVersions(list -> list.bucket(BUCKET)).versions();
         apply("{ name: old books, when: 'object.versions > 2', then: { expire: {} } }");
 
-        assertThat(spillway("object", "explain", BUCKET + "/book.md", "--version-id", versions.get(2).versionId()).out())
+        assertThat(
+                spillway("object", "explain", BUCKET + "/book.md", "--version-id", versions.get(2).versionId()).out())
                 .contains("object.versions > 2 (it is 3)", "expire by rule \"old books\"");
         done(spillway("policy", "run", "tidy"));
 

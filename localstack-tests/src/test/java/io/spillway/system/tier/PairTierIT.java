@@ -106,7 +106,8 @@ class PairTierIT extends TierScenario {
         done(spillway("policy", "run", "archive", "--at", inAMonth()));
         Poll.awaitThat("an alarm", PATIENCE, () -> {
             try {
-                return spillway("object", "explain", BUCKET + "/later").out().replaceAll("\\s+", " ").contains("near is paused");
+                return spillway("object", "explain", BUCKET + "/later").out().replaceAll("\\s+", " ")
+                        .contains("near is paused");
             } catch (Exception e) {
                 throw new IllegalStateException(e);
             }
@@ -185,7 +186,8 @@ class PairTierIT extends TierScenario {
         Files.move(data, folder.resolve("lost"));
         away(left.equals("near") ? "cold" : "near");
 
-        CommandProcess restored = spillway("backup", "restore", "--yes", "--from", left, "--type", "directory", "--path",
+        CommandProcess restored = spillway("backup", "restore", "--yes", "--from", left, "--type", "directory",
+                "--path",
                 place(left), "--recovery-key", folder.resolve(RECOVERY_KEY));
         assertThat(restored.code()).as(restored.err() + restored.out()).isIn(0, 4);
         serve();

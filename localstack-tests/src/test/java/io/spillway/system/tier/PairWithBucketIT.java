@@ -95,7 +95,8 @@ class PairWithBucketIT extends TierScenario {
         process().kill();
         appliance.close();
         Files.move(data, folder.resolve("lost"));
-        CommandProcess restored = spillway("backup", "restore", "--yes", "--from", "near", "--type", "directory", "--path", near,
+        CommandProcess restored = spillway("backup", "restore", "--yes", "--from", "near", "--type", "directory",
+                "--path", near,
                 "--recovery-key", folder.resolve(RECOVERY_KEY));
         assertThat(restored.code()).as(restored.err() + restored.out()).isEqualTo(4);
         assertThat(restored.out().replaceAll("\\s+", " ")).contains("target cold, which holds bytes of 11 objects")

@@ -116,7 +116,8 @@ abstract class TierContract extends TierScenario {
         suffix("parts.bin", parts, 3 * MIB + 1);
         range("film.mov", film, film.length - 5, film.length - 1);
         range("parts.bin", parts, 5 * MIB - 100, 6 * MIB);
-        assertThat(spillway("object", "explain", BUCKET + "/film.mov").out().replaceAll("\\s+", " ")).contains("target cold",
+        assertThat(spillway("object", "explain", BUCKET + "/film.mov").out().replaceAll("\\s+", " ")).contains(
+                "target cold",
                 "tier to cold: released, by rule \"cold\" of policy archive, version 1", "last verified");
 
         killAndServe();

@@ -104,7 +104,8 @@ class FolderImportIT {
         assertThat(objects(plan, "/plan/moves")).isEqualTo(22);
         assertThat(s3.listBuckets().buckets()).extracting(Bucket::name).doesNotContain("aged");
 
-        assertThat(objects(operator.ask("bucket", "import", share, "aged/share", "--wait"), "/report/identical")).isEqualTo(23);
+        assertThat(objects(operator.ask("bucket", "import", share, "aged/share", "--wait"), "/report/identical"))
+                .isEqualTo(23);
         var head = s3.headObject(request -> request.bucket("aged").key("share/2015/7.jpg"));
         assertThat(head.lastModified()).isEqualTo(OLD.truncatedTo(ChronoUnit.SECONDS));
         assertThat(head.contentType()).isEqualTo("image/jpeg");
@@ -119,7 +120,8 @@ class FolderImportIT {
                 .filteredOn(object -> !object.storageClassAsString().equals("STANDARD")).hasSize(22);
         operator.ask("bucket", "export", "aged/share", out, "--wait", "--checksum");
         assertThat(out.resolve("2015/7.jpg")).hasBinaryContent(bytes("2015/7.jpg", 20_000));
-        assertThat(objects(operator.ask("bucket", "import", share, "aged/share", "--wait"), "/progress/copied")).isZero();
+        assertThat(objects(operator.ask("bucket", "import", share, "aged/share", "--wait"), "/progress/copied"))
+                .isZero();
     }
 
     @Test
@@ -144,7 +146,8 @@ class FolderImportIT {
                 .isEqualTo("3\n");
         assertThat(s3.headObject(request -> request.bucket("odd").key("linked")).metadata())
                 .containsEntry("link-target", "YQ==");
-        assertThat(objects(operator.ask("bucket", "import", share, "odd", "--all-folders", "--wait"), "/progress/copied"))
+        assertThat(
+                objects(operator.ask("bucket", "import", share, "odd", "--all-folders", "--wait"), "/progress/copied"))
                 .isZero();
         operator.ask("bucket", "export", "odd", out, "--wait", "--checksum");
         assertThat(sh(out, LISTING)).isEqualTo(sh(share, LISTING));
@@ -175,7 +178,8 @@ class FolderImportIT {
         assertThat(s3.getObjectAsBytes(request -> request.bucket("again").key("client")).asUtf8String())
                 .isEqualTo("newer");
         assertThat(objects(
-                operator.ask("bucket", "import", share, "again", "--exclude", "*.tmp", "--overwrite", "--checksum", "--wait"),
+                operator.ask("bucket", "import", share, "again", "--exclude", "*.tmp", "--overwrite", "--checksum",
+                        "--wait"),
                 "/progress/copied")).as("client").isOne();
     }
 
@@ -185,7 +189,8 @@ class FolderImportIT {
         oldFile(out, "report", 100);
         operator.ask("bucket", "import", share, "snapshots", "--wait");
 
-        assertThat(operator.findings(operator.exits(4, "bucket", "import", out, "snapshots", "--wait"))).contains("newer report");
+        assertThat(operator.findings(operator.exits(4, "bucket", "import", out, "snapshots", "--wait")))
+                .contains("newer report");
         assertThat(s3.getObjectAsBytes(request -> request.bucket("snapshots").key("report")).asUtf8String())
                 .isEqualTo("today");
     }
@@ -221,7 +226,8 @@ class FolderImportIT {
         assertThat(objects(operator.ask("bucket", "export", "whole", out, "--wait"), "/progress/copied")).isZero();
 
         AttributeTree.python(share, "acl('salaries', 1); os.removexattr('z', 'user.empty'); os.link('third', 'a')");
-        assertThat(objects(operator.ask("bucket", "import", share, "whole", "--wait"), "/progress/copied")).isEqualTo(3);
+        assertThat(objects(operator.ask("bucket", "import", share, "whole", "--wait"), "/progress/copied"))
+                .isEqualTo(3);
         AttributeTree.python(out, "os.removexattr('z', 'user.empty')");
         operator.ask("bucket", "export", "whole", out, "--wait");
         AttributeTree.assertSame(share, out);
@@ -234,7 +240,8 @@ class FolderImportIT {
         s3.putBucketEncryption(request -> request.bucket("earlier")
                 .serverSideEncryptionConfiguration(all -> all.rules(ServerSideEncryptionRule.builder()
                         .applyServerSideEncryptionByDefault(keys -> keys.sseAlgorithm("AES256")).build())));
-        assertThat(operator.refusal("bucket", "export", "earlier", out, "--as-of", "now")).contains("neither a history");
+        assertThat(operator.refusal("bucket", "export", "earlier", out, "--as-of", "now"))
+                .contains("neither a history");
         operator.ask("policy", "apply", "--yes", Files.writeString(home.resolve("earlier.yaml"), """
                 apiVersion: spillway/v1
                 policy: earlier
@@ -248,7 +255,8 @@ class FolderImportIT {
         operator.ask("key", "recovery", "check", "--recovery-key", Files.writeString(home.resolve("recovery-key"),
                 operator.ask("key", "recovery", "rotate", "--yes").get("recoveryKey").asText()));
         Instant moment = Instant.now();
-        assertThat(operator.refusal("bucket", "export", "earlier", out, "--as-of", "yesterday")).contains("begins at 2");
+        assertThat(operator.refusal("bucket", "export", "earlier", out, "--as-of", "yesterday"))
+                .contains("begins at 2");
         assertThat(operator.refusal("bucket", "export", "earlier", out, "--as-of", "+1h")).contains("in the future");
         s3.deleteObject(request -> request.bucket("earlier").key("share/team/plain/note"));
         s3.putObject(request -> request.bucket("earlier").key("share/salaries"), RequestBody.fromString("ransom"));
@@ -327,7 +335,8 @@ class FolderImportIT {
     @Test
     void aPrivateFolderStaysPrivate() throws Exception {
         sh(share, "mkdir -m 755 open; mkdir -m 700 private; echo 1 | tee open/a private/b; chmod 755 . " + out);
-        assertThat(objects(operator.ask("bucket", "import", share, "modes", "--wait"), "/progress/copied")).isEqualTo(3);
+        assertThat(objects(operator.ask("bucket", "import", share, "modes", "--wait"), "/progress/copied"))
+                .isEqualTo(3);
 
         operator.ask("bucket", "export", "modes", out, "--wait");
 
@@ -360,7 +369,8 @@ class FolderImportIT {
         }
 
         sh(out, "chmod 755 .");
-        assertThat(operator.findings(operator.exits(4, "bucket", "export", "tops/alice", out.resolve("used"), "--wait")))
+        assertThat(
+                operator.findings(operator.exits(4, "bucket", "export", "tops/alice", out.resolve("used"), "--wait")))
                 .contains("unwritable a", "unwritable docs/b");
         assertThat(readableByOthers(out)).containsExactly("./all/open/c", "./new/c", "./used/theirs");
         operator.ask("bucket", "export", "tops/alice", out.resolve("used"), "--wait", "--keep-folder-mode");
@@ -381,7 +391,8 @@ class FolderImportIT {
                         os.setxattr(".", "system.posix_acl_access",
                                     struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *entry) for entry in entries))""");
 
-        assertThat(operator.findings(operator.exits(4, "bucket", "import", share, "crowded", "--wait"))).containsExactly("acl .");
+        assertThat(operator.findings(operator.exits(4, "bucket", "import", share, "crowded", "--wait")))
+                .containsExactly("acl .");
         operator.ask("bucket", "import", share, "crowded", "--wait", "--accept", "acl");
     }
 
@@ -412,7 +423,8 @@ class FolderImportIT {
         oldFile(share, "cache/a", 1);
         oldFile(share, "b", 1);
 
-        JsonNode job = operator.ask("bucket", "import", share, "typos/share", "--exclude", "**/cache/**", "--exclude", "[b]",
+        JsonNode job = operator.ask("bucket", "import", share, "typos/share", "--exclude", "**/cache/**", "--exclude",
+                "[b]",
                 "--wait");
 
         assertThat(objects(job, "/progress/copied")).isOne();
@@ -438,12 +450,14 @@ class FolderImportIT {
             before.ask("backup", "create", "--to", "safe");
         }
         Operator after = new Operator(out.resolve("second"));
-        CommandProcess restore = CommandProcess.within("backup", "restore", "--from", "safe", "--type", "directory", "--path",
+        CommandProcess restore = CommandProcess.within("backup", "restore", "--from", "safe", "--type", "directory",
+                "--path",
                 out.resolve("safe"), "--yes", "--data", after.data());
         assertThat(restore.code()).as(restore.err()).isEqualTo(4);
 
         try (RunningAppliance _ = EmbeddedAppliance.start(Launch.on(after.data()))) {
-            assertThat(objects(after.ask("bucket", "import", share, "from-share", "--wait"), "/progress/copied")).isEqualTo(2);
+            assertThat(objects(after.ask("bucket", "import", share, "from-share", "--wait"), "/progress/copied"))
+                    .isEqualTo(2);
             assertThat(objects(after.ask(fromS3), "/progress/copied")).isEqualTo(2);
             assertThat(after.run("object", "lost").out()).contains("no object is lost");
         }
@@ -472,9 +486,11 @@ class FolderImportIT {
                         .rules(LifecycleRule.builder().id("year").status("Enabled").filter(filter -> filter.prefix(""))
                                 .expiration(expiration -> expiration.days(365)).build())));
 
-        assertThat(operator.refusal("bucket", "import", share, "expiring", "--wait")).contains("would DELETE 1 object", "--yes");
+        assertThat(operator.refusal("bucket", "import", share, "expiring", "--wait")).contains("would DELETE 1 object",
+                "--yes");
         assertThat(s3.listObjectsV2(request -> request.bucket("expiring")).contents()).isEmpty();
-        assertThat(objects(operator.ask("bucket", "import", share, "expiring", "--wait", "--yes"), "/plan/expires")).isOne();
+        assertThat(objects(operator.ask("bucket", "import", share, "expiring", "--wait", "--yes"), "/plan/expires"))
+                .isOne();
     }
 
     @Test
@@ -536,7 +552,8 @@ class FolderImportIT {
             }
         });
         try {
-            assertThat(operator.findings(operator.exits(4, "bucket", "import", share, "busy", "--rate", "200KB", "--wait")))
+            assertThat(operator
+                    .findings(operator.exits(4, "bucket", "import", share, "busy", "--rate", "200KB", "--wait")))
                     .containsExactly("unstable busy", "missing busy");
         } finally {
             done.set(true);
@@ -562,7 +579,8 @@ class FolderImportIT {
         assertThat(remote(token, "bucket", "export", "remote", home.resolve("restored/new"), "--wait").code()).isZero();
         assertThat(home.resolve("restored/new/file")).hasSize(10);
         assertThat(operator.refusal("bucket", "import", launch.data(), "remote")).contains("data directory");
-        assertThat(operator.findings(operator.ask("bucket", "import", home, "home", "--wait"))).contains("own-folder data/",
+        assertThat(operator.findings(operator.ask("bucket", "import", home, "home", "--wait"))).contains(
+                "own-folder data/",
                 "own-folder cold/");
         assertThat(s3.listObjectsV2(request -> request.bucket("home")).contents()).extracting(S3Object::key)
                 .contains("allowed/share/file").noneMatch(key -> key.contains("master.key"));
@@ -677,13 +695,15 @@ class FolderImportIT {
                 request -> request.bucket("records").objectLockConfiguration(lock -> lock.objectLockEnabled("Enabled")
                         .rule(rule -> rule.defaultRetention(retention -> retention.mode("COMPLIANCE").years(50)))));
 
-        assertThat(operator.refusal("bucket", "import", share, "records/today", "--wait")).contains("compliance mode", "--yes");
+        assertThat(operator.refusal("bucket", "import", share, "records/today", "--wait")).contains("compliance mode",
+                "--yes");
         JsonNode script = operator.ask("bucket", "import", share, "records/today", "--wait", "--yes");
         assertThat(script.at("/plan/locks").asText()).contains("LOCK 2 objects in compliance mode",
                 "--retain-from-mtime");
         assertThat(operator.findings(script)).isEmpty();
 
-        assertThat(operator.refusal("bucket", "import", share, "records", "--retain-from-mtime")).contains("until 2065-03-04",
+        assertThat(operator.refusal("bucket", "import", share, "records", "--retain-from-mtime")).contains(
+                "until 2065-03-04",
                 "--yes");
         operator.ask("bucket", "import", share, "records", "--retain-from-mtime", "--yes", "--wait");
         assertThat(s3.headObject(request -> request.bucket("records").key("twin")).objectLockRetainUntilDate())
@@ -691,7 +711,8 @@ class FolderImportIT {
 
         operator.apply("records",
                 "{ name: keep, when: object.size > 0, then: { retain: { mode: compliance, until: object.created + years(60) } } }");
-        assertThat(operator.refusal("bucket", "import", share, "records/ruled")).contains("rules in force will LOCK 2 objects",
+        assertThat(operator.refusal("bucket", "import", share, "records/ruled")).contains(
+                "rules in force will LOCK 2 objects",
                 "2075-03-04");
     }
 

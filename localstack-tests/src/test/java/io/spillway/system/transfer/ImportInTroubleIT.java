@@ -87,7 +87,8 @@ class ImportInTroubleIT {
 
             // A folder that is more private than the root would be stored as a third object.
             sh(share, "chmod --reference=. closed shut");
-            assertThat(objects(operator.ask("bucket", "import", share, "partly", "--wait"), "/progress/copied")).isEqualTo(2);
+            assertThat(objects(operator.ask("bucket", "import", share, "partly", "--wait"), "/progress/copied"))
+                    .isEqualTo(2);
         }
     }
 

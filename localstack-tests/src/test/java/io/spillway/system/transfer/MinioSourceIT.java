@@ -26,7 +26,8 @@ class MinioSourceIT extends RealSourceContract {
 
             assertThat(
                     operator.findings(
-                            operator.exits(4, "bucket", "import", "s3://open", "open", "--endpoint", endpoint(), "--wait")))
+                            operator.exits(4, "bucket", "import", "s3://open", "open", "--endpoint", endpoint(),
+                                    "--wait")))
                     .containsExactly("withheld a");
         }
     }

@@ -96,7 +96,8 @@ class OffloadInTroubleIT {
                 assertThat(done.requiredAt("/report/identical/bytes").asLong()).isGreaterThan(20 * diskBytes);
                 appliance.kill();
             }
-            CommandProcess restore = restored.run("backup", "restore", "--from", "cold", "--type", "directory", "--path",
+            CommandProcess restore = restored.run("backup", "restore", "--from", "cold", "--type", "directory",
+                    "--path",
                     folder.resolve("cold"),
                     "--master-key", launch.data().resolve("master.key"), "--yes");
             assertThat(restore.code()).as(restore.out() + restore.err()).isZero();

@@ -192,7 +192,8 @@ class RepeatedOffloadIT {
         }
         apply(Change.HIDDEN_REWRITE, "archive", names.getFirst());
         Operator second = new Operator(other.resolve("second"));
-        CommandProcess restore = CommandProcess.within("backup", "restore", "--from", "cold", "--type", "directory", "--path",
+        CommandProcess restore = CommandProcess.within("backup", "restore", "--from", "cold", "--type", "directory",
+                "--path",
                 other.resolve("cold"), "--yes", "--data", second.data());
         assertThat(restore.out()).as(restore.err()).contains("restored from target cold");
 

@@ -84,7 +84,8 @@ abstract class S3ImportContract {
                 "[default]\naws_access_key_id = %s\naws_secret_access_key = %s\n"
                         .formatted(credentials().accessKeyId(), credentials().secretAccessKey()));
         return Stream.concat(
-                Stream.of("bucket", "import", "s3://" + from, to, "--endpoint", endpoint(), "--credentials", file, "--region",
+                Stream.of("bucket", "import", "s3://" + from, to, "--endpoint", endpoint(), "--credentials", file,
+                        "--region",
                         region()),
                 Stream.of(more)).toArray();
     }

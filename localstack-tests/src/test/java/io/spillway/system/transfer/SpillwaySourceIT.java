@@ -57,7 +57,8 @@ class SpillwaySourceIT extends S3ImportContract {
         Path wrong = Files.writeString(home.resolve("wrong"),
                 "aws_access_key_id = NOBODY\naws_secret_access_key = hush\n");
 
-        assertThat(operator.refusal("bucket", "import", "s3://any", "never", "--endpoint", endpoint(), "--credentials", wrong))
+        assertThat(operator.refusal("bucket", "import", "s3://any", "never", "--endpoint", endpoint(), "--credentials",
+                wrong))
                 .contains("InvalidAccessKeyId", "--credentials").doesNotContain("hush");
         assertThat(operator.refusal("bucket", "import", "s3://any", "never", "--endpoint", endpoint()))
                 .contains("--credentials FILE");
@@ -69,7 +70,8 @@ class SpillwaySourceIT extends S3ImportContract {
         copy.createBucket(request -> request.bucket("loop"));
         put(copy, "loop", "a", "text");
 
-        assertThat(operator.refusal("bucket", "import", "s3://loop", "loop/inner", "--endpoint", appliance.s3(), "--credentials",
+        assertThat(operator.refusal("bucket", "import", "s3://loop", "loop/inner", "--endpoint", appliance.s3(),
+                "--credentials",
                 ApplianceCredentials.file(launch.data()))).contains("inside");
     }
 
@@ -129,7 +131,8 @@ class SpillwaySourceIT extends S3ImportContract {
                     .isNull();
 
             Path out = home.resolve("verified");
-            assertThat(objects(operator.ask("bucket", "export", "verified", out, "--checksum", "--wait"), "/report/identical"))
+            assertThat(objects(operator.ask("bucket", "export", "verified", out, "--checksum", "--wait"),
+                    "/report/identical"))
                     .isEqualTo(5);
         }
     }
@@ -257,7 +260,8 @@ class SpillwaySourceIT extends S3ImportContract {
 
             source.putBucketPolicy(request -> request.bucket("open").policy(listAndGet("open")));
             assertThat(operator
-                    .run("bucket", "import", "s3://open", "public", "--endpoint", endpoint(), "--wait", "--accept", "withheld")
+                    .run("bucket", "import", "s3://open", "public", "--endpoint", endpoint(), "--wait", "--accept",
+                            "withheld")
                     .out())
                     .contains("matches the source, except", "older versions", "s3:GetObjectTagging");
             assertThat(text("public", "shared")).isEqualTo("a");
