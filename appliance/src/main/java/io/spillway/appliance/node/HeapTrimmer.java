@@ -16,10 +16,10 @@ import com.sun.management.VMOption;
  */
 public final class HeapTrimmer {
     /** Less garbage is not worth a pause. */
-    private static final long MIN_GARBAGE_BYTES = 32 << 20;
+    private static final long MIN_GARBAGE_BYTES = 24 << 20;
     /** An idle node has this much live data. Only data beyond it raises the allowance for garbage. */
     private static final long IDLE_LIVE_BYTES = 32 << 20;
-    private static final Duration INTERVAL = Duration.ofMillis(200);
+    private static final Duration INTERVAL = Duration.ofMillis(100);
 
     /** A node that has not filled its young generation for this long is idle. */
     private static final Duration IDLE_AFTER = Duration.ofSeconds(10);
