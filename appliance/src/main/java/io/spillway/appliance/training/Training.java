@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 
 import io.spillway.appliance.command.SpillwayCommand;
 import io.spillway.cluster.api.file.FileTrees;
+import io.spillway.cluster.api.schedule.Waits;
 
 /**
  * Starts an appliance, puts and reads objects, imports, tiers, exports and recalls a share, and ends. Its JVM writes an
@@ -64,11 +65,8 @@ public final class Training {
     }
 
     private static void abortAfterTimeout() {
-        try {
-            Thread.sleep(TIMEOUT);
+        if (Waits.sleep(TIMEOUT)) {
             abort("the training was not over after " + TIMEOUT);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
         }
     }
 

@@ -16,6 +16,7 @@ import io.spillway.cluster.account.SealedFunctions;
 import io.spillway.cluster.account.SealedIdentities;
 import io.spillway.cluster.account.SealedStateStore;
 import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.api.state.SecretStore;
 import io.spillway.cluster.directory.Directory;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
@@ -158,11 +159,8 @@ final class KeyFactory {
 
             @Override
             public void awaitWrites() throws IOException {
-                try {
-                    // A recently deposed leader keeps trying to write its sealed secrets for this long.
-                    Thread.sleep(Directory.PROPOSAL_TIMEOUT.plusSeconds(1));
-                } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
+                // A recently deposed leader keeps trying to write its sealed secrets for this long.
+                if (!Waits.sleep(Directory.PROPOSAL_TIMEOUT.plusSeconds(1))) {
                     throw new InterruptedIOException("the appliance is shutting down");
                 }
             }
