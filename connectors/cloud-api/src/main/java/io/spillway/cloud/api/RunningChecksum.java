@@ -3,17 +3,20 @@ package io.spillway.cloud.api;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.zip.CRC32C;
+
+import io.spillway.line.checksum.Crc64Nvme;
 
 /** An incremental checksum. It is not thread-safe, and is unusable after its digest has been taken. */
 public sealed interface RunningChecksum {
     static RunningChecksum of(Checksum.Algorithm algorithm) {
         return switch (algorithm) {
-            case CRC32C -> new Crc(new CRC32C());
+            case CRC32C -> new Crc(new CRC32C(), Integer.BYTES);
             case SHA1 -> digest("SHA-1");
             case SHA256 -> digest("SHA-256");
-            case CRC64NVME -> new Crc64();
+            case CRC64NVME -> new Crc(new Crc64Nvme(), Long.BYTES);
         };
     }
 
@@ -39,8 +42,8 @@ public sealed interface RunningChecksum {
         }
     }
 
-    /** CRC-32C, for which processors have an instruction. */
-    record Crc(CRC32C state) implements RunningChecksum {
+    /** A CRC whose value has {@code width} bytes. */
+    record Crc(java.util.zip.Checksum state, int width) implements RunningChecksum {
         @Override
         public void update(byte[] bytes, int from, int length) {
             state.update(bytes, from, length);
@@ -48,7 +51,8 @@ public sealed interface RunningChecksum {
 
         @Override
         public byte[] digest() {
-            return ByteBuffer.allocate(Integer.BYTES).putInt((int) state.getValue()).array();
+            byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(state.getValue()).array();
+            return Arrays.copyOfRange(value, Long.BYTES - width, Long.BYTES);
         }
     }
 
@@ -62,27 +66,6 @@ public sealed interface RunningChecksum {
         @Override
         public byte[] digest() {
             return state.digest();
-        }
-    }
-
-    /** CRC-64/NVME, bit by bit: only a full audit of the first release's large objects in S3 computes it. */
-    final class Crc64 implements RunningChecksum {
-        private static final long REFLECTED_POLYNOMIAL = 0x9a6c9329ac4bc9b5L;
-        private long state = -1;
-
-        @Override
-        public void update(byte[] bytes, int from, int length) {
-            for (int i = from; i < from + length; i++) {
-                state ^= Byte.toUnsignedLong(bytes[i]);
-                for (int bit = 0; bit < Byte.SIZE; bit++) {
-                    state = (state >>> 1) ^ (REFLECTED_POLYNOMIAL & -(state & 1));
-                }
-            }
-        }
-
-        @Override
-        public byte[] digest() {
-            return ByteBuffer.allocate(Long.BYTES).putLong(~state).array();
         }
     }
 }

@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ChecksumDigest;
-import io.spillway.cluster.api.object.Crc64Nvme;
 import io.spillway.cluster.api.object.MultipartUploads.PartStat;
+import io.spillway.line.checksum.Crc64Nvme;
 
 /** The ETag and checksum of a multipart object, made of those of its parts. */
 final class PartChecksums {

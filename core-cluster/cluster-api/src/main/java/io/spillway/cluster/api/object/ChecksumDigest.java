@@ -13,6 +13,7 @@ import com.dynatrace.hash4j.hashing.HashValue128;
 import com.dynatrace.hash4j.hashing.Hashing;
 import io.spillway.cluster.api.digest.Digests;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.line.checksum.Crc64Nvme;
 import net.jpountz.xxhash.StreamingXXHash64;
 import net.jpountz.xxhash.XXHashFactory;
 

@@ -1,4 +1,4 @@
-package io.spillway.cluster.api.object;
+package io.spillway.line.checksum;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
