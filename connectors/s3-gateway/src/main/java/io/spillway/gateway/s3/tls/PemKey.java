@@ -1,6 +1,7 @@
 package io.spillway.gateway.s3.tls;
 
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
@@ -12,20 +13,16 @@ import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import org.bouncycastle.asn1.DERNull;
-import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
-import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
-import org.bouncycastle.asn1.sec.ECPrivateKey;
-import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
-import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
+import org.bouncycastle.openssl.PEMKeyPair;
+import org.bouncycastle.openssl.PEMParser;
 
 /**
  * Reads a PEM private key in PKCS#8 (certbot, mkcert, OpenSSL), PKCS#1 ({@code RSA PRIVATE KEY}) or SEC 1
- * ({@code EC PRIVATE KEY}, from acme.sh). Java reads only PKCS#8, so the others are wrapped in it.
+ * ({@code EC PRIVATE KEY}, from acme.sh). Java reads only PKCS#8, so Bouncy Castle converts the others.
  */
 final class PemKey {
     private static final Pattern BLOCK = Pattern
-            .compile("-----BEGIN ([A-Z0-9 ]*PRIVATE KEY)-----([^-]+)-----END \\1-----");
+            .compile("-----BEGIN ([A-Z0-9 ]*PRIVATE KEY)-----(.+?)-----END \\1-----", Pattern.DOTALL);
     private static final String REMEDY = "convert it: openssl pkey -in OLD -out NEW";
 
     private PemKey() {}
@@ -36,15 +33,14 @@ final class PemKey {
         if (!block.find()) {
             throw new InvalidKeyException("it holds no key in PEM, which begins with -----BEGIN PRIVATE KEY-----");
         }
+        if (block.group().contains("ENCRYPTED")) {
+            throw new InvalidKeyException("it has a passphrase; remove it with: openssl pkey -in OLD -out NEW");
+        }
         String form = block.group(1);
         try {
-            byte[] der = Base64.getMimeDecoder().decode(block.group(2));
             return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(switch (form) {
-                case "PRIVATE KEY" -> der;
-                case "RSA PRIVATE KEY" -> Pkcs8.ofRsa(der);
-                case "EC PRIVATE KEY" -> Pkcs8.ofEc(der);
-                case "ENCRYPTED PRIVATE KEY" ->
-                    throw new InvalidKeyException("it has a passphrase; remove it with: openssl pkey -in OLD -out NEW");
+                case "PRIVATE KEY" -> Base64.getMimeDecoder().decode(block.group(2));
+                case "RSA PRIVATE KEY", "EC PRIVATE KEY" -> Pkcs8.convert(form, block.group(2));
                 case String other -> throw new InvalidKeyException("a key of the form " + other + "; " + REMEDY);
             }));
         } catch (InvalidKeySpecException e) {
@@ -54,20 +50,14 @@ final class PemKey {
         }
     }
 
-    /** A class of its own, so that a start with a key in PKCS#8 does not load Bouncy Castle. */
+    /** A class of its own, so that a start with a key in PKCS#8 does not load and verify Bouncy Castle's signed jars. */
     private static final class Pkcs8 {
-        static byte[] ofRsa(byte[] der) throws IOException {
-            return new PrivateKeyInfo(new AlgorithmIdentifier(PKCSObjectIdentifiers.rsaEncryption, DERNull.INSTANCE),
-                    der).getEncoded();
-        }
-
-        static byte[] ofEc(byte[] der) throws IOException, InvalidKeyException {
-            var curve = ECPrivateKey.getInstance(der).getParametersObject();
-            if (curve == null) {
-                throw new InvalidKeyException("the key does not name its curve; " + REMEDY);
+        static byte[] convert(String form, String base64) throws IOException {
+            // The parser finds a boundary only at the start of a line, and a pasted key may be indented.
+            String pem = "-----BEGIN " + form + "-----\n" + base64 + "\n-----END " + form + "-----";
+            try (var parser = new PEMParser(new StringReader(pem))) {
+                return ((PEMKeyPair) parser.readObject()).getPrivateKeyInfo().getEncoded();
             }
-            return new PrivateKeyInfo(new AlgorithmIdentifier(X9ObjectIdentifiers.id_ecPublicKey, curve), der)
-                    .getEncoded();
         }
     }
 }

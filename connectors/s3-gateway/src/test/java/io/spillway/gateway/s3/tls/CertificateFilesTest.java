@@ -65,6 +65,18 @@ class CertificateFilesTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"rsa.crt,rsa.key", "rsa.crt,rsa-pkcs1.key", "ec.crt,ec.key"})
+    void aKeyMayBeIndentedAndSavedOnWindows(String someCertificate, String someKey) throws Exception {
+        copy(someCertificate, certificate);
+        copy(someKey, key);
+        Files.writeString(key, "\ufeff" + Files.readString(key).indent(2).replace("\n", "\r\n"));
+        try (CertificateFiles files = CertificateFiles.open(certificate, key)) {
+            String type = files.current().getPublicKey().getAlgorithm();
+            assertThat(files.keyManager().chooseEngineServerAlias(type, null, null)).isNotNull();
+        }
+    }
+
     @Test
     void changedFilesAreReadAgainAndBrokenOnesLeaveTheFormerCertificate() throws Exception {
         try (CertificateFiles files = new CertificateFiles(certificate, key, SOON)) {
@@ -91,6 +103,15 @@ class CertificateFilesTest {
         assertRefused("server.key cannot be used with the certificate in", certificate, key);
         Files.writeString(key, "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n");
         assertRefused("openssl pkey -in OLD -out NEW", certificate, key);
+        Files.writeString(key, """
+                -----BEGIN RSA PRIVATE KEY-----
+                Proc-Type: 4,ENCRYPTED
+                DEK-Info: AES-128-CBC,00
+
+                AAAA
+                -----END RSA PRIVATE KEY-----
+                """);
+        assertRefused("it has a passphrase", certificate, key);
         Files.writeString(key, "-----BEGIN EC PRIVATE KEY-----\nMHcC\n-----END EC PRIVATE KEY-----\n");
         assertRefused("the key is damaged", certificate, key);
         Files.writeString(key, "text");
