@@ -22,12 +22,12 @@ import io.spillway.appliance.survey.Surveyor;
 import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cli.common.RateConverter;
-import io.spillway.cli.survey.SurveyPage;
 import io.spillway.cli.survey.SurveyText;
 import io.spillway.cli.text.Progress;
 import io.spillway.cli.tiering.PolicyCommand.PolicyFile;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.verdict.CommandClaims;
+import io.spillway.dashboard.offload.SurveyPage;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.share.smb.SmbAddress;
 import io.spillway.share.smb.SmbTree;
@@ -101,7 +101,9 @@ final class PolicySurveyCommand extends ConsoleCommand implements Callable<Integ
         SurveyAnswer survey = survey();
         answer.print(answer.json() ? AdminClient.write(survey) : "", () -> SurveyText.format(survey));
         if (html.isPresent()) {
-            write(html.get(), SurveyPage.render(survey));
+            String summary = SurveyText.describeShare(survey) + " " + SurveyText.describeSuggestion(survey);
+            var page = new SurveyPage(survey, summary, SurveyText.scenarioRows(survey), SurveyText.priceRows(survey));
+            write(html.get(), page.render());
         }
         if (policyOutput.isPresent()) {
             write(policyOutput.get(), survey.suggestedScenario().policy(), StandardOpenOption.CREATE_NEW);

@@ -124,7 +124,8 @@ class PolicySurveyTest {
         assertThat(run("--html", page).out()).contains("<img src=x>").doesNotContain("\033", "&lt;\n");
 
         assertThat(page).content().contains("&lt;img src=x&gt;&amp;lt;", ".&lt;script&gt;")
-                .doesNotContain("<img", "<script", "href", "url(");
+                .doesNotContain("<img", "<script", "href", "url(", "\033");
+        assertThat(page).content().startsWith("<!doctype html>").contains("<th>Location</th>", "<td>First year</td>");
     }
 
     @Test

@@ -42,12 +42,12 @@ public final class SurveyText {
         return text.toString();
     }
 
-    static String describeShare(SurveyAnswer survey) {
+    public static String describeShare(SurveyAnswer survey) {
         return "%s holds %s in %s, and uses %s on disk.".formatted(survey.folder(), size(survey.bytes()),
                 Plural.count(survey.files(), "file"), size(survey.usedBytes()));
     }
 
-    static String describeSuggestion(SurveyAnswer survey) {
+    public static String describeSuggestion(SurveyAnswer survey) {
         Scenario scenario = survey.suggestedScenario();
         return scenario.files() == 0
                 ? "No file is cold (" + scenario.name() + "), so an offload would free nothing."
@@ -57,7 +57,7 @@ public final class SurveyText {
     }
 
     /** Returns a row of headings, and a row for each scenario. */
-    static List<List<String>> scenarioRows(SurveyAnswer survey) {
+    public static List<List<String>> scenarioRows(SurveyAnswer survey) {
         return Stream.concat(Stream.of(List.of("Offload", "Files", "Size", "Space freed", "Upload")),
                 survey.scenarios().stream().map(scenario -> List.of(scenario.name(), count(scenario.files()),
                         size(scenario.bytes()), size(scenario.freedBytes()),
@@ -66,7 +66,7 @@ public final class SurveyText {
     }
 
     /** Returns a row of headings, and a row for each scenario at each location. */
-    static List<List<String>> priceRows(SurveyAnswer survey) {
+    public static List<List<String>> priceRows(SurveyAnswer survey) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("Offload", "Location", "First year", "Get all back", "Saving"));
         for (Scenario scenario : survey.scenarios()) {
@@ -83,15 +83,15 @@ public final class SurveyText {
         return hasSavings ? rows : rows.stream().map(row -> row.subList(0, row.size() - 1)).toList();
     }
 
-    static String currency(SurveyAnswer survey) {
+    private static String currency(SurveyAnswer survey) {
         return survey.suggestedScenario().quotes().getFirst().currency();
     }
 
-    static String count(long number) {
+    private static String count(long number) {
         return String.format(Locale.ROOT, "%,d", number);
     }
 
-    static String size(long bytes) {
+    private static String size(long bytes) {
         return new DataSize(bytes).toString();
     }
 }
