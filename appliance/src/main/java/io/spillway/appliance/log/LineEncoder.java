@@ -11,7 +11,8 @@ import ch.qos.logback.core.encoder.EncoderBase;
 
 /**
  * One line for each event, as text or as a flat JSON object. Control characters are escaped, so that nobody can forge a
- * line by a name that he chose.
+ * line with a chosen name.
+ * Logback's {@code JsonEncoder} cannot write the documented flat fields, and its patterns do not escape text.
  */
 final class LineEncoder extends EncoderBase<ILoggingEvent> {
     private static final byte[] NOTHING = new byte[0];

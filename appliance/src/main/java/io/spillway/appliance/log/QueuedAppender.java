@@ -16,6 +16,7 @@ import io.spillway.appliance.log.LineEncoder.StructuredEntry;
 /**
  * Takes events into a bounded queue and writes them on a thread of its own. When the queue is full, because a disk or a
  * terminal is too slow, events are dropped and counted: nobody ever waits for a log.
+ * Logback's {@code AsyncAppender} drops events without counting them, and cannot flush once for a whole batch.
  */
 final class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     /** Half a second of 16,000 requests a second, or 4 MiB. */
