@@ -66,7 +66,7 @@ final class BillOptions {
     private Optional<Path> inventory = Optional.empty();
 
     @Option(names = "--encoding", paramLabel = "NAME",
-            description = "The inventory's encoding, if it is neither Unicode nor Windows-1252, such as Shift_JIS.")
+            description = "The inventory's encoding, if it is not UTF-8, such as windows-1252.")
     private Optional<Charset> encoding = Optional.empty();
 
     @Option(names = "--date-order", paramLabel = "dmy|mdy|ymd", converter = OrderConverter.class,

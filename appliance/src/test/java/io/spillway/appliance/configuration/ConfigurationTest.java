@@ -339,6 +339,11 @@ class ConfigurationTest {
         assertThatExceptionOfType(ConfigurationException.class)
                 .isThrownBy(() -> new Configuration.Builder().file(file).build())
                 .withMessageContaining("is not UTF-8 text: line 2");
+
+        Files.writeString(file, "data: d\n", StandardCharsets.UTF_16LE);
+        assertThatExceptionOfType(ConfigurationException.class)
+                .isThrownBy(() -> new Configuration.Builder().file(file).build())
+                .withMessageContaining("UTF-16 without a byte order mark; save it as UTF-8");
     }
 
     private void refused(String text, String message) throws IOException {

@@ -3,9 +3,12 @@ package io.spillway.cluster.api.text;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
+import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -13,7 +16,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 
 /** Reads the small text files that people write: policies, price books, lifecycle rules and configurations. */
 public final class TextFile {
@@ -43,7 +45,7 @@ public final class TextFile {
         Charset charset;
         byte[] bytes;
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
-            charset = detectEncoding(in).orElse(StandardCharsets.UTF_8);
+            charset = readByteOrderMark(in, StandardCharsets.UTF_8);
             bytes = in.readNBytes(MAX_BYTES + 1);
         } catch (NoSuchFileException _) {
             throw new UnreadableException("there is no " + what + " " + file);
@@ -58,6 +60,10 @@ public final class TextFile {
         CharBuffer text = CharBuffer.allocate(bytes.length);
         boolean malformed = charset.newDecoder().decode(ByteBuffer.wrap(bytes), text, true).isError();
         String read = text.flip().toString();
+        if (read.indexOf(0) >= 0) {
+            throw new UnreadableException(
+                    name + " has zero bytes, like UTF-16 without a byte order mark; save it as UTF-8");
+        }
         if (malformed) {
             throw new UnreadableException(
                     "%s is not %s text: line %d has a byte of another encoding, such as Windows-1252; save it as UTF-8"
@@ -67,11 +73,18 @@ public final class TextFile {
     }
 
     /**
-     * The encoding that the first bytes show, if they do. A byte order mark is consumed.
+     * Decodes a stream of any length in the encoding that its byte order mark declares. Nothing is guessed.
      *
      * @param in supports {@link InputStream#mark}
+     * @param unmarked the encoding of a stream without a byte order mark
      */
-    public static Optional<Charset> detectEncoding(InputStream in) throws IOException {
+    public static Reader decode(InputStream in, Charset unmarked, CodingErrorAction onError) throws IOException {
+        return new InputStreamReader(in,
+                readByteOrderMark(in, unmarked).newDecoder().onMalformedInput(onError).onUnmappableCharacter(onError));
+    }
+
+    /** The JDK has no decoder that accepts the byte order marks of both UTF-8 and UTF-16. */
+    private static Charset readByteOrderMark(InputStream in, Charset unmarked) throws IOException {
         in.mark(4);
         String head = HexFormat.of().formatHex(in.readNBytes(4));
         in.reset();
@@ -80,12 +93,9 @@ public final class TextFile {
             byte[] mark = "\ufeff".getBytes(charset);
             if (head.startsWith(HexFormat.of().formatHex(mark))) {
                 in.skipNBytes(mark.length);
-                return Optional.of(charset);
+                return charset;
             }
         }
-        if (head.matches("((?!00)..00){2}")) {
-            return Optional.of(StandardCharsets.UTF_16LE);
-        }
-        return Optional.of(StandardCharsets.UTF_16BE).filter(_ -> head.matches("(00(?!00)..){2}"));
+        return unmarked;
     }
 }

@@ -4,10 +4,12 @@ import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
+import java.nio.charset.CodingErrorAction;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -30,7 +32,7 @@ import io.spillway.tiering.cost.inventory.JsonListing.Manifest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads an inventory object by object. Its form, separator and encoding are told from its first lines. Rows that cannot
+ * Reads an inventory object by object. Its form and separator are detected from its first lines. Rows that cannot
  * be read are counted and named; what is ambiguous is refused.
  */
 public final class Inventory {
@@ -72,6 +74,7 @@ public final class Inventory {
     /**
      * Supplies format details that may not be detectable from the file.
      *
+     * @param encoding replaces UTF-8 for a file without a byte order mark; once it is named, invalid bytes are tolerated
      * @param prefix folders at the beginning of paths that will not be part of the keys
      */
     public record Hints(Optional<Charset> encoding, Optional<DateOrder> dateOrder, Optional<String> prefix) {
@@ -112,8 +115,16 @@ public final class Inventory {
         } catch (NoSuchFileException e) {
             throw new InventoryException("there is no inventory " + e.getFile());
         } catch (IOException | UncheckedIOException | CsvParseException e) {
+            if (e instanceof CharacterCodingException || e.getCause() instanceof CharacterCodingException) {
+                throw needsEncoding(file);
+            }
             throw new InventoryException("the inventory " + file + " cannot be read: " + e.getMessage());
         }
+    }
+
+    private static InventoryException needsEncoding(Path file) {
+        return new InventoryException("the inventory " + file + " is not UTF-8; name its encoding, such as --encoding"
+                + " windows-1252 for a CSV from Excel, UTF-16LE, or UTF-8 if only a few names are invalid");
     }
 
     private void readFile(Path file) throws IOException, InventoryException {
@@ -121,6 +132,10 @@ public final class Inventory {
             String sample = sample(text);
             if (sample.isBlank()) {
                 throw new InventoryException("the inventory " + file + " is empty");
+            }
+            // UTF-16 without a byte order mark can be valid UTF-8, but no row ends this early.
+            if (sample.indexOf(0) == 0 || sample.indexOf(0) == 1) {
+                throw needsEncoding(file);
             }
             if (!JSON.matcher(sample).lookingAt()) {
                 readText(file, text, sample);
@@ -206,11 +221,8 @@ public final class Inventory {
                 throw new InventoryException(
                         "the inventory " + file + " is " + kind + "; save it as CSV, plain or packed by gzip");
             }
-            Optional<Charset> charset = TextFile.detectEncoding(in).or(hints::encoding);
-            return new BufferedReader(charset.isPresent()
-                    ? new InputStreamReader(in, charset.get())
-                    : new FallbackReader(in, () -> rows.note("the inventory is not UTF-8, and was read as Windows-1252;"
-                            + " name another encoding with --encoding")),
+            var onError = hints.encoding().isPresent() ? CodingErrorAction.REPLACE : CodingErrorAction.REPORT;
+            return new BufferedReader(TextFile.decode(in, hints.encoding().orElse(StandardCharsets.UTF_8), onError),
                     1 << 16);
         } catch (IOException | InventoryException e) {
             in.close();

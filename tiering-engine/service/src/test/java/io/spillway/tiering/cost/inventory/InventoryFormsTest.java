@@ -81,16 +81,36 @@ class InventoryFormsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UTF-8, true", "UTF-16LE, true", "UTF-16BE, true", "UTF-16LE, false", "UTF-32LE, true",
-            "windows-1252, false"})
-    void theEncodingIsFoundOut(String encoding, boolean marked) throws Exception {
-        ReadSummary left = read(
-                ((marked ? "\ufeff" : "") + "key;size;modified\n" + KEY + ";5;2019-03-24\n")
-                        .getBytes(Charset.forName(encoding)),
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE"})
+    void aByteOrderMarkDeclaresTheEncoding(String encoding) throws Exception {
+        read(("\ufeffkey;size;modified\r\n" + KEY + ";5;2019-03-24\r\n").getBytes(Charset.forName(encoding)),
                 Hints.NONE);
 
         assertThat(items).extracting(Item::key).containsExactly(KEY);
-        assertThat(left.notes().toString().contains("Windows-1252")).isEqualTo(encoding.startsWith("windows"));
+    }
+
+    /** With 20,000 rows before it, the first umlaut lies behind the sample. */
+    @ParameterizedTest
+    @CsvSource({"windows-1252, 0", "windows-1252, 20000", "UTF-16LE, 0", "UTF-16LE, 20000", "UTF-16BE, 20000"})
+    void anotherEncodingIsRefusedUntilItIsNamed(String encoding, int rowsBefore) throws Exception {
+        Charset charset = Charset.forName(encoding);
+        byte[] bytes = ("key;size;modified\n" + "plain.txt;5;2019-03-24\n".repeat(rowsBefore) + KEY + ";5;2019-03-24\n")
+                .getBytes(charset);
+
+        assertThatThrownBy(() -> read(bytes, Hints.NONE)).isInstanceOf(InventoryException.class)
+                .hasMessageContainingAll("is not UTF-8", "--encoding windows-1252");
+
+        items.clear();
+        read(bytes, new Hints(Optional.of(charset), Optional.empty(), Optional.empty()));
+        assertThat(items).extracting(Item::key).hasSize(rowsBefore + 1).contains(KEY);
+    }
+
+    @Test
+    void aNamedEncodingToleratesAnInvalidName() throws Exception {
+        read("key,size,modified\nBüro,5,2019-03-24\n".getBytes(StandardCharsets.ISO_8859_1),
+                new Hints(Optional.of(StandardCharsets.UTF_8), Optional.empty(), Optional.empty()));
+
+        assertThat(items).extracting(Item::key).containsExactly("B\ufffdro");
     }
 
     @Test
