@@ -1,4 +1,4 @@
-/** Presents the survey of a share as text, and as a page. */
+/** Presents the survey of a share as text. */
 @NullMarked
 package io.spillway.cli.survey;
 
