@@ -179,7 +179,7 @@ class PlanBillAndRunTest {
                 return targets.getLast().store();
             }
 
-            /** The estimate assumes the default of a real target, which compresses backups. */
+            // The estimate assumes the default of a real target, which compresses backups.
             @Override
             public Compression deepCompression() {
                 return Compression.on();
