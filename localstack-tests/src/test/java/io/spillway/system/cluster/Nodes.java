@@ -167,7 +167,7 @@ public final class Nodes implements AutoCloseable {
     }
 
     String invitation(String... words) {
-        List<Object> command = new ArrayList<>(List.of("cluster"));
+        List<Object> command = new ArrayList<>(List.of("node"));
         command.addAll(List.of(words));
         command.addAll(List.of("--data", launches.getFirst().data()));
         CommandProcess invited = CommandProcess.within(command.toArray());
