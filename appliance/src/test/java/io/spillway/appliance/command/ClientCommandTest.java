@@ -207,6 +207,19 @@ class ClientCommandTest {
     }
 
     @Test
+    void aFailedWriteAtTheNodeNamesItsCause() throws Exception {
+        Path file = folder.resolve("data/master.key");
+        Path aside = Files.move(file, folder.resolve("aside.key"));
+        Files.createDirectory(file);
+        try {
+            assertThat(CommandRun.of("key", "master", "rotate", "--data", data).err()).contains("master.key");
+        } finally {
+            Files.delete(file);
+            Files.move(aside, file);
+        }
+    }
+
+    @Test
     void theRecoveryKeyIsAskedForUntilItWasCheckedAndAgainWhenItIsRenewed() throws Exception {
         CommandRun added = CommandRun.of("target", "add", "vault", "--type", "directory", "--path",
                 folder.resolve("vault"), "--encryption", "on", "--json", "--data", data);
