@@ -137,12 +137,12 @@ class EncryptionKeysIT {
                         () -> a.run("site", "status").out().contains("encryption/" + key.getFileName()));
                 a.ask("site", "replicate", "--unordered", BUCKET);
                 Poll.awaitThat("the other objects", Site.SOON,
-                        () -> a.run("site", "status").out().contains("keyless is late"));
+                        () -> a.run("site", "status").out().contains("\"key\":\"keyless\""));
                 assertThat(b.s3.listObjectsV2(list -> list.bucket(BUCKET)).contents()).extracting(S3Object::key)
                         .containsExactly("plain", "shredded");
             }
             Poll.awaitThat("the failover", Site.SOON,
-                    () -> b.run("site", "promote", "--lost", "--yes").err().isEmpty());
+                    () -> b.run("site", "promote", "--lost", "--yes", "--accept", "late-objects").err().isEmpty());
             Files.move(aside, key);
             try (Site _ = new Site(first)) {
                 Poll.awaitThat("the late object", Site.SOON,
