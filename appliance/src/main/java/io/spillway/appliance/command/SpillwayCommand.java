@@ -36,6 +36,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
                 "  spillway status",
                 "%nIn a clone of the project, ./spillway demo shows all of this on real files."})
 public final class SpillwayCommand {
+    private static final int MAX_SUGGESTIONS = 3;
+
     private SpillwayCommand() {}
 
     /** Runs a command with the given output streams, and returns its exit code. */
@@ -80,12 +82,26 @@ public final class SpillwayCommand {
             err.println("spillway: " + (e instanceof UnmatchedArgumentException unknown
                     ? "there is no \"" + unknown.getUnmatched().getFirst() + "\" here"
                     : e.getMessage()));
-            if (!UnmatchedArgumentException.printSuggestions(e, err)) {
+            List<String> elsewhere = findMisplaced(e);
+            if (!elsewhere.isEmpty() && elsewhere.size() <= MAX_SUGGESTIONS) {
+                err.println("Did you mean: " + String.join(" or ", elsewhere) + "?");
+            } else if (!UnmatchedArgumentException.printSuggestions(e, err)) {
                 err.println("For usage, run: " + command.getCommandSpec().qualifiedName() + " --help");
             }
         }
         err.flush();
         return ExitCode.USAGE;
+    }
+
+    /** Returns the commands whose verb was given without its noun, or under another one. */
+    private static List<String> findMisplaced(ParameterException e) {
+        CommandLine command = e.getCommandLine();
+        if (!(e instanceof UnmatchedArgumentException unknown) || command.getSubcommands().isEmpty()) {
+            return List.of();
+        }
+        return commandLineFor(List.of(), command.getOut(), command.getErr()).getSubcommands().values().stream()
+                .flatMap(noun -> Stream.ofNullable(noun.getSubcommands().get(unknown.getUnmatched().getFirst())))
+                .map(verb -> verb.getCommandSpec().qualifiedName()).toList();
     }
 
     @Command(name = "version",

@@ -73,4 +73,11 @@ class CommandsAloneTest {
         assertThat(CommandRun.of("node", "version").out()).startsWith("spillway ")
                 .contains("Java " + Runtime.version());
     }
+
+    @Test
+    void aVerbWithoutItsNounIsPointedToItsCommand() {
+        assertThat(CommandRun.of("import", "/mnt/share", "files").err())
+                .contains("Did you mean: spillway bucket import");
+        assertThat(CommandRun.of("cluster", "invite").err()).contains("spillway node invite");
+    }
 }
