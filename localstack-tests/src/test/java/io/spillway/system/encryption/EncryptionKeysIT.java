@@ -142,7 +142,7 @@ class EncryptionKeysIT {
                         .containsExactly("plain", "shredded");
             }
             Poll.awaitThat("the failover", Site.SOON,
-                    () -> b.run("site", "promote", "--lost", "--yes", "--accept", "late-objects").err().isEmpty());
+                    () -> b.run("site", "promote", "--lost", "--yes", "--accept", "late-objects").code() == 0);
             Files.move(aside, key);
             try (Site _ = new Site(first)) {
                 Poll.awaitThat("the late object", Site.SOON,
