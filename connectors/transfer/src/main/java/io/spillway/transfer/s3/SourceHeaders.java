@@ -60,7 +60,7 @@ record SourceHeaders(SdkHttpResponse response) {
             // A decoded line break must never reach a header.
             return text.chars().anyMatch(c -> c < ' ' && c != '\t' || c == 0x7f) ? value : text;
         } catch (CharacterCodingException _) {
-            // HTTP allows ISO 8859-1, and a refusal would leave the object behind.
+            // HTTP allows ISO 8859-1 in a header, and refusing it would keep the object from being imported.
             return value;
         }
     }

@@ -133,7 +133,7 @@ public final class Inventory {
             if (sample.isBlank()) {
                 throw new InventoryException("the inventory " + file + " is empty");
             }
-            // UTF-16 without a byte order mark can be valid UTF-8, but no row ends this early.
+            // UTF-16 without a byte order mark can pass as UTF-8, but its first character then has a zero byte.
             if (sample.indexOf(0) == 0 || sample.indexOf(0) == 1) {
                 throw needsEncoding(file);
             }

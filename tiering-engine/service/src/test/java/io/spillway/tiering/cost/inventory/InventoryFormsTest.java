@@ -89,7 +89,7 @@ class InventoryFormsTest {
         assertThat(items).extracting(Item::key).containsExactly(KEY);
     }
 
-    /** With 20,000 rows before it, the first umlaut lies behind the sample. */
+    /** After 20,000 rows, the first non-ASCII key lies beyond the lines from which the form is detected. */
     @ParameterizedTest
     @CsvSource({"windows-1252, 0", "windows-1252, 20000", "UTF-16LE, 0", "UTF-16LE, 20000", "UTF-16BE, 20000"})
     void anotherEncodingIsRefusedUntilItIsNamed(String encoding, int rowsBefore) throws Exception {
