@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import io.spillway.appliance.recovery.RecoveryTestJob;
 import io.spillway.appliance.recovery.RecoveryTestJobs;
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.job.JobRefusedException;
 import io.spillway.cluster.api.job.JobState;
@@ -28,7 +28,7 @@ public record TestedRecovery(Rehearsals rehearsals, Supplier<RecoveryTestJobs> t
 
     @Override
     public boolean lacksReceipt(String target) {
-        return !levels.current().isAtLeast(FormatLevel.V27) && !rehearsals.isRehearsed(target);
+        return !levels.has(FormatFeature.RECOVERY_TESTS) && !rehearsals.isRehearsed(target);
     }
 
     @Override

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.job.JobRefusedException;
 import io.spillway.cluster.api.job.JobRun;
 import io.spillway.cluster.api.job.JobRunner;
@@ -47,7 +47,7 @@ public final class CatchUpJobs extends JobRunner<CatchUpJob> {
 
     public synchronized CatchUpJob begin(NamespaceName namespace, List<ContainerName> buckets, List<String> accepted)
             throws JobRefusedException, ObjectStoreException {
-        ports.engine().directory().levels().require(FormatLevel.V27, "a catch-up");
+        ports.engine().directory().levels().require(FormatFeature.CATCH_UP_JOBS, "a catch-up");
         Optional<Site> peer = sites.apply(namespace).sites().find();
         if (peer.filter(site -> site.role() != SealedSite.Role.WRITES).isPresent()) {
             throw new JobRefusedException("this site is not the primary; first run: spillway site promote --lost");

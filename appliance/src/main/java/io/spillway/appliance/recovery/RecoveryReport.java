@@ -22,7 +22,7 @@ import io.spillway.admin.ProtectionAnswer;
 import io.spillway.admin.RecoveryReportAnswer;
 import io.spillway.appliance.protect.ProtectionReport;
 import io.spillway.appliance.protect.ProtectionSurvey;
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -60,7 +60,7 @@ public final class RecoveryReport {
 
     /** Records the recovery point of each bucket that this site protects. */
     public void sample() throws ObjectStoreException {
-        if (!engine.isRootLeader() || !engine.directory().levels().current().isAtLeast(FormatLevel.V27)) {
+        if (!engine.isRootLeader() || !engine.directory().levels().has(FormatFeature.RECOVERY_TESTS)) {
             log.forget();
             return;
         }

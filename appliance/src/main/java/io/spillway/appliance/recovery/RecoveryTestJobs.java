@@ -19,7 +19,7 @@ import io.spillway.appliance.recovery.RecoveryTestJob.BucketResult;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.alarm.AlarmSubject;
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.job.JobRefusedException;
 import io.spillway.cluster.api.job.JobRun;
 import io.spillway.cluster.api.job.JobRunner;
@@ -107,7 +107,7 @@ public final class RecoveryTestJobs extends JobRunner<RecoveryTestJob> {
 
     /** Begins a test, or returns the one that the target already has. */
     public synchronized RecoveryTestJob begin(String target) throws JobRefusedException, ObjectStoreException {
-        ports.engine().directory().levels().require(FormatLevel.V27, "a recovery test");
+        ports.engine().directory().levels().require(FormatFeature.RECOVERY_TESTS, "a recovery test");
         if (!targets().contains(target)) {
             throw new JobRefusedException("this appliance writes to no target \"" + NamespaceName.local(target)
                     + "\"; see: spillway target list");
@@ -129,7 +129,7 @@ public final class RecoveryTestJobs extends JobRunner<RecoveryTestJob> {
     /** Begins the tests that are due, and updates the alarms. */
     public void startDue() throws JobRefusedException, ObjectStoreException {
         boolean responsible = host().leads().getAsBoolean()
-                && ports.engine().directory().levels().current().isAtLeast(FormatLevel.V27);
+                && ports.engine().directory().levels().has(FormatFeature.RECOVERY_TESTS);
         List<String> targets = responsible ? targets() : List.of();
         alarmedTargets.stream().filter(target -> !targets.contains(target)).toList()
                 .forEach(target -> setAlarm(target, Optional.empty()));

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.AllowedFoldersAnswer;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.job.JobRefusedException;
 import io.spillway.cluster.api.name.AccountName;
@@ -206,16 +207,16 @@ public final class TransferRequests {
         long rate = validateRate(wanted.rate());
         OptionalLong granted = verifyFolderGrant(wanted.grant(), folder);
         if (moment.isPresent()) {
-            directory.levels().require(FormatLevel.V27, "--as-of");
+            directory.levels().require(FormatFeature.READS_AS_OF, "--as-of");
             var _ = transfers.reads().asOf(bucket, moment.get()).requireCovered();
         }
         Set<Option> options = options(wanted.overwrite(), wanted.checksum());
         if (isSet(wanted.keepFolderMode())) {
-            directory.levels().require(FormatLevel.V27, "--keep-folder-mode");
+            directory.levels().require(FormatFeature.EXPORT_FOLDER_OPTIONS, "--keep-folder-mode");
             options.add(Option.KEEP_FOLDER_MODE);
         }
         boolean created = (granted.isEmpty() && transfers.destinations().create(folder)) || isSet(wanted.created());
-        if (created && directory.levels().current().isAtLeast(FormatLevel.V27)) {
+        if (created && directory.levels().has(FormatFeature.EXPORT_FOLDER_OPTIONS)) {
             options.add(Option.NEW_FOLDER);
         }
         return jobs.plan(
@@ -277,7 +278,7 @@ public final class TransferRequests {
                         : freeJobs.access().putBackDestinations().admit(folder,
                                 verifyFolderGrant(wanted.grant(), folder)));
         String path = normalizePath(Objects.requireNonNullElse(wanted.path(), ""));
-        boolean hasLedger = directory.levels().current().isAtLeast(FormatLevel.V27);
+        boolean hasLedger = directory.levels().has(FormatFeature.SHARE_LEDGER);
         Set<Option> options = EnumSet.of(Option.ELSEWHERE, Option.ALL_FILES);
         options.removeIf(
                 option -> !hasLedger || !isSet(option == Option.ELSEWHERE ? wanted.elsewhere() : wanted.all()));

@@ -9,7 +9,7 @@ import io.spillway.appliance.configuration.Configuration;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.alarm.StoredAlarms;
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.datadirectory.FileStateStore;
@@ -53,7 +53,7 @@ final class NotificationFactory {
         var stored = new StoredAlarms(engine.alarmBook(), directory.stateStore(),
                 name -> targets.list().stream().anyMatch(target -> target.record().name().equals(name)));
         shutdown.add("stored alarms", PeriodicTask.diskBound("stored-alarms", StoredAlarms.INTERVAL, () -> {
-            if (directory.isLeader() && directory.levels().current().isAtLeast(FormatLevel.V27)) {
+            if (directory.isLeader() && directory.levels().has(FormatFeature.STORED_ALARMS)) {
                 stored.synchronise();
             } else {
                 stored.discardPendingClears();

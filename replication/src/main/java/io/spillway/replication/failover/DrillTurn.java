@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 import io.spillway.cluster.api.encryption.Envelope;
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
@@ -90,7 +90,7 @@ final class DrillTurn {
     Result read() throws ObjectStoreException {
         SyncRecord record = new SyncRecord(site.directory(), site.namespace());
         String row = CURSOR_PREFIX + bucket.ref().value();
-        boolean stored = site.directory().levels().current().isAtLeast(FormatLevel.V27);
+        boolean stored = site.directory().levels().has(FormatFeature.PEER_RECORDS);
         Cursor start = readsAll
                 ? Cursor.START
                 : stored ? record.find(row).map(Cursor::parse).orElse(Cursor.START) : randomStart();

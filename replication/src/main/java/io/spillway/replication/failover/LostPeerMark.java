@@ -2,7 +2,7 @@ package io.spillway.replication.failover;
 
 import java.io.IOException;
 
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.engine.port.SiteDirectory;
 import io.spillway.cluster.registry.SyncRecord;
@@ -31,7 +31,7 @@ final class LostPeerMark {
 
     synchronized void set(boolean on) throws IOException {
         try {
-            if (directory.levels().current().isAtLeast(FormatLevel.V27)) {
+            if (directory.levels().has(FormatFeature.PEER_RECORDS)) {
                 record.setFlag(ROW, on);
             }
         } catch (ObjectStoreException e) {

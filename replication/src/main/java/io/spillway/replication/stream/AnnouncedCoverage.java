@@ -3,6 +3,7 @@ package io.spillway.replication.stream;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -52,7 +53,7 @@ public final class AnnouncedCoverage {
         if (level.isAtLeast(FormatLevel.V25)) {
             record.put(REFUSED_ROW, refused.isEmpty() ? Optional.empty() : Optional.of(String.join("\n", refused)));
         }
-        if (level.isAtLeast(FormatLevel.V27)) {
+        if (level.has(FormatFeature.PEER_RECORDS)) {
             record.put(COVERAGE_ROW,
                     Optional.of(Cbor.encodeBase64(new Announced(epoch, coverage.abbreviate(MAX_STORED_NAMES)))));
         }

@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.Rewrites;
 import io.spillway.cluster.directory.Section;
@@ -31,7 +31,7 @@ final class RewriteCache {
         long from = there.received();
         Section.Standing here = directory.stream().replicationState(container);
         if (from == 0 && !there.whole() || here.position() - from < SHORT_BACKLOG
-                || !directory.levels().current().isAtLeast(FormatLevel.V27)) {
+                || !directory.levels().has(FormatFeature.ORDERED_REPLICATION)) {
             known.remove(container);
             return Optional.empty();
         }

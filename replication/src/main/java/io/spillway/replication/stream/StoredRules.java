@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.command.Cbor;
@@ -34,7 +34,7 @@ public final class StoredRules {
     }
 
     private boolean canStore() {
-        return context.directory().levels().current().isAtLeast(FormatLevel.V27);
+        return context.directory().levels().has(FormatFeature.REPLICATION_RULES);
     }
 
     /** Fails if this site's format level has no place for the rules. */

@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 
 import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.alarm.AlarmKind;
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.line.pace.Throttle;
@@ -32,7 +32,7 @@ public record LedgerUpgrade(TransferJobs transfers, FreeJobs jobs, RegistryDirec
     }
 
     private boolean isDue(FreedSpace.Row share) throws ObjectStoreException {
-        return leads.getAsBoolean() && directory.levels().current().isAtLeast(FormatLevel.V27)
+        return leads.getAsBoolean() && directory.levels().has(FormatFeature.SHARE_LEDGER)
                 && directory.findContainer(share.bucket()).isPresent() && !LedgerMigration.isDone(jobs, share);
     }
 

@@ -26,7 +26,7 @@ import io.spillway.appliance.admin.TenantFilter;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -72,7 +72,7 @@ public class PastObjectController {
         if (TenantFilter.tenantKey(caller).isPresent()) {
             throw new HttpStatusException(HttpStatus.FORBIDDEN, "only an operator can read a bucket's history");
         }
-        cluster.registry().levels().require(FormatLevel.V27, "reading an earlier moment");
+        cluster.registry().levels().require(FormatFeature.READS_AS_OF, "reading an earlier moment");
         ContainerName bucket = RequestNamespace.qualifyBucket(wanted.bucket());
         ObjectKey key = Parameter.read(ObjectKey::new, Objects.requireNonNullElse(wanted.key(), ""));
         BucketAsOf past = cluster.batchReads().asOf(bucket,

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
@@ -129,7 +130,7 @@ public final class SealedFunctions implements FunctionRows, SecretStore {
         }
         Outcome outcome = directory.propose(new ChangeFunctions(account(name),
                 seal(account(name), Map.of(id(name), value)), /* createsAccount= */ true,
-                Optional.of(sealed.orElse("")).filter(_ -> directory.levels().current().isAtLeast(FormatLevel.V27))));
+                Optional.of(sealed.orElse("")).filter(_ -> directory.levels().has(FormatFeature.CONDITIONAL_SETTINGS))));
         if (outcome instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
             return false;
         }

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.encryption.Envelope;
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.name.ContainerName;
@@ -79,7 +79,7 @@ record ClusterBatchReads(ClusterReads store, LocalNode node, AccessCheck access,
     public List<KeyAndSize> listSizes(ContainerName bucket, String prefix, String after) throws ObjectStoreException {
         ContainerRef container = access.find(bucket).ref();
         // The bucket's leader may run the previous release.
-        return node.directory().levels().current().isAtLeast(FormatLevel.V27)
+        return node.directory().levels().has(FormatFeature.SIZE_LISTINGS)
                 ? node.directory().listSizes(container, prefix, after)
                 : node.directory().list(container, new ListRequest(prefix, "", after, ListRequest.MAX_LIMIT)).versions()
                         .stream().map(version -> new KeyAndSize(version.key().value(), version.head().size())).toList();

@@ -7,7 +7,7 @@ import io.spillway.cluster.access.StoredAccess;
 import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.access.ConditionKeys;
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -169,7 +169,7 @@ public final class ClusterObjectStore extends ClusterReads implements ObjectStor
             return JoinedETags.translate(this, context, ref, condition);
         }
         WriteCondition translated = JoinedETags.translate(this, context, ref, other);
-        if (node.directory().levels().current().isAtLeast(FormatLevel.V27)) {
+        if (node.directory().levels().has(FormatFeature.VERSIONED_WRITE_CONDITION)) {
             return new WriteCondition.IfVersioned(translated);
         }
         ContainerRef bucket = access.resolveAndAuthorise(context, Action.DELETE_OBJECT, ref).container().ref();

@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 import io.spillway.cluster.api.encryption.Envelope;
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.imports.DirectPack;
 import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -75,7 +75,7 @@ final class PackedBatch implements ObjectImports.Batch {
             throw new IllegalArgumentException("a pack takes keys of one bucket without locks, parts or checksums");
         }
         if (!request.condition().equals(WriteCondition.IF_ABSENT)
-                && !node.directory().levels().current().isAtLeast(FormatLevel.V27)) {
+                && !node.directory().levels().has(FormatFeature.PACKED_REPLACEMENTS)) {
             throw new IOException("an object of a shared pack replaces another only from format level 27");
         }
         StoragePolicyName policy = node.choosePolicy(container, request.storagePolicy()).name();

@@ -13,6 +13,7 @@ import java.util.Set;
 
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.encryption.Envelope;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.imports.DirectObject;
 import io.spillway.cluster.api.imports.DirectPack;
@@ -270,7 +271,7 @@ final class VersionImports implements ObjectImports {
     @Override
     public void importChangeTime(RequestContext context, ObjectRef ref, String time) throws ObjectStoreException {
         ContainerEntry container = access.resolveAndAuthorise(context, Action.WRITE_OBJECT, ref.container(), ref.key());
-        if (directory.levels().current().isAtLeast(FormatLevel.V27)) {
+        if (directory.levels().has(FormatFeature.CHANGE_TIME_NOTES)) {
             node.proposals().apply(context,
                     new ObjectCommand.NoteChangeTime(container.ref(), ref.key(), ref.version().orElseThrow(), time),
                     CommandSubject.of(container.name()));

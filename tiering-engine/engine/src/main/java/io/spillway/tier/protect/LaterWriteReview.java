@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Gatherers;
 
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.history.LaterWrites;
@@ -35,7 +35,7 @@ public record LaterWriteReview(Readability readability, FormatLevels levels) {
     /** Settles the next page that has keys with the prefix. */
     public Page settle(ContainerEntry bucket, Decision decision, String prefix, long after)
             throws ObjectStoreException, JobRefusedException {
-        levels.require(FormatLevel.V27, "taking or discarding later writes");
+        levels.require(FormatFeature.LATER_WRITES, "taking or discarding later writes");
         if (!readability.history().state(bucket.ref()).writing()) {
             throw new JobRefusedException("bucket " + bucket.name().localName()
                     + " is a replica; its later writes stay until this site is the primary");

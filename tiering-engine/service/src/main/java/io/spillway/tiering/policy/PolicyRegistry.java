@@ -19,6 +19,7 @@ import io.spillway.cloud.api.provider.TargetOptions;
 import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.alarm.AlarmSubject;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -249,7 +250,7 @@ public final class PolicyRegistry implements PolicyVersions {
         try {
             if (policy.rules().stream()
                     .anyMatch(rule -> rule.then() instanceof Action.Hold hold && hold.copy().isPresent())) {
-                directory.levels().require(FormatLevel.V27, "\"copy\" in a hold");
+                directory.levels().require(FormatFeature.HOLD_COPIES, "\"copy\" in a hold");
             }
             if (policy.applies().capacityOverlay()) {
                 directory.levels().require(FormatLevel.V25, "a policy for all accounts");

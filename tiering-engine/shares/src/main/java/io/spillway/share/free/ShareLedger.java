@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.Shell;
@@ -39,7 +39,7 @@ import io.spillway.transfer.folder.FileTree;
  */
 public record ShareLedger(FreeJobs jobs, ContainerName bucket, String prefix, String address, Optional<String> alias) {
     public boolean isKept() {
-        return jobs.levels.current().isAtLeast(FormatLevel.V27);
+        return jobs.levels.has(FormatFeature.SHARE_LEDGER);
     }
 
     /** Format 26 freed no share of this kind. */

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.digest.Digests;
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -80,7 +80,7 @@ public final class SmbShares {
      */
     public Folder admit(NamespaceName namespace, String text, @Nullable Map<String, String> credentials)
             throws Refused, ObjectStoreException {
-        levels.require(FormatLevel.V27, "an smb:// address");
+        levels.require(FormatFeature.SMB_SHARES, "an smb:// address");
         SmbAddress address = SmbAddress.parse(text);
         try {
             if (credentials == null || credentials.isEmpty()) {

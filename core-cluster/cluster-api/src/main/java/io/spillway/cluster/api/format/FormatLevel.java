@@ -21,11 +21,13 @@ public enum FormatLevel {
      * be freed from a share and put back.
      */
     V26(26),
-    /** Settings that keep the defaults safe, which a node of level 26 would ignore. */
+    /** {@link FormatFeature} lists what this level adds. */
     V27(27);
 
-    /** The level of data and peers that name none. */
+    /** The level of stored data that names none. */
     public static final FormatLevel BASE = V23;
+    /** The lowest level at which a node or its peer site runs. Metadata of a lower level is migrated to this one. */
+    public static final FormatLevel OLDEST_RUNNING = V26;
     /** The highest level that this release reads and writes. New installations start at it. */
     public static final FormatLevel NEWEST = V27;
 
@@ -52,6 +54,10 @@ public enum FormatLevel {
         }
         return Arrays.stream(values()).filter(level -> level.number == number).findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(what + " has the unknown format " + number));
+    }
+
+    public boolean has(FormatFeature feature) {
+        return isAtLeast(feature.level());
     }
 
     public boolean isAtLeast(FormatLevel other) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.GarbageNote;
@@ -81,7 +82,7 @@ public final class Backups {
         former.ifPresent(all::remove);
         all.add(new Recorded(backup, sequence,
                 former.flatMap(Recorded::owed).map(owed -> owed - 1).filter(owed -> owed > 0), chain,
-                chain.filter(_ -> header.level.isAtLeast(FormatLevel.V27))
+                chain.filter(_ -> header.level.has(FormatFeature.BACKUP_BODY_NOTES))
                         .map(next -> former.map(last -> sameInlineAfter(last, next)).orElse(-1L))));
         header.backup = Cbor.encodeList(all, Recorded.class);
         header.backupSequence = Math.max(header.backupSequence, sequence);

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
@@ -119,7 +120,7 @@ public final class InlineBodies {
                 file.update("BEGIN");
                 // An increment has no index that would order former versions by their IDs.
                 file.execute("CREATE UNIQUE INDEX IF NOT EXISTS former_version ON former (version)");
-                if (level.isAtLeast(FormatLevel.V27)) {
+                if (level.has(FormatFeature.BACKUP_BODY_NOTES)) {
                     MissingBodies.beginNotes(file, rule);
                 }
                 markExportable(file, rule, (key, id) -> VersionTable.listAfter(file, key, id, PAGE_SIZE));

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.history.History.Action;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Containers.Versioning;
@@ -80,7 +80,7 @@ public final class VersionGaps {
     }
 
     private static boolean recordsMarkers(Transaction tx) {
-        return tx.header().level.isAtLeast(FormatLevel.V27);
+        return tx.header().level.has(FormatFeature.MARKER_GAPS);
     }
 
     /** Returns a test for the keys that a delete marker, of which no trace is left, may have hidden at a moment. */

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.transition.Cohort;
 import io.spillway.cluster.api.transition.Intent;
@@ -117,7 +117,7 @@ public final class SetAsideTotals {
     }
 
     private static boolean isKept(Transaction tx) {
-        return tx.header().level.isAtLeast(FormatLevel.V27);
+        return tx.header().level.has(FormatFeature.SET_ASIDE_TOTALS);
     }
 
     private static Optional<byte[]> backfillPosition(Database file) {

@@ -15,6 +15,7 @@ import io.spillway.cluster.api.change.ChangeLog.Page;
 import io.spillway.cluster.api.change.ChangeLog.Slot;
 import io.spillway.cluster.api.change.ChangeLog.Stamp;
 import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
@@ -231,7 +232,7 @@ public final class ChangeTable {
             if (position != known.position || command.points() != known.points) {
                 store(tx, new Follower(known.name, position, false, command.points()));
             }
-            if (command.all() && tx.header().level.isAtLeast(FormatLevel.V27)) {
+            if (command.all() && tx.header().level.has(FormatFeature.FROZEN_SHARED_PACKS)) {
                 unfreezeReplica(tx, Section.SHARED_PACKS);
             }
             if (command.points() && command.all()) {
@@ -242,7 +243,7 @@ public final class ChangeTable {
 
     /** Drops a follower for its backlog. The packs that a site may point to stay until it has caught up. */
     public static void dropSlowFollower(Transaction tx, String name, long position) {
-        if (tx.header().level.isAtLeast(FormatLevel.V27) && findFollower(tx.file(), name)
+        if (tx.header().level.has(FormatFeature.FROZEN_SHARED_PACKS) && findFollower(tx.file(), name)
                 .filter(slow -> slow.points && !slow.dropped && slow.position <= position).isPresent()) {
             freezeReplica(tx, Section.SHARED_PACKS);
         }
@@ -314,7 +315,7 @@ public final class ChangeTable {
         if (name.equals(Section.SITE_FOLLOWER)) {
             DeferredSections.discard(tx);
         }
-        boolean boundsPacks = name.equals(Section.SHARED_PACKS) && tx.header().level.isAtLeast(FormatLevel.V27);
+        boolean boundsPacks = name.equals(Section.SHARED_PACKS) && tx.header().level.has(FormatFeature.FROZEN_SHARED_PACKS);
         tx.file().updateChecked("INSERT OR REPLACE INTO follower VALUES (?,?,?,?,?)", FROZEN_PREFIX + name,
                 boundsPacks ? PackTable.nextId(tx.file()) : tx.header().lastChange, FROZEN_REPLICA_CODE,
                 boundsPacks ? 1 : 0);

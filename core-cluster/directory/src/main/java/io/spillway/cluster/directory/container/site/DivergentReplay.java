@@ -6,7 +6,7 @@ import java.util.Optional;
 import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.Origin;
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectLock;
@@ -110,7 +110,7 @@ public final class DivergentReplay {
 
     /** Below format level 27 some replicas may note no gap here, and all must write the same rows. */
     private static void setVersioning(Transaction tx, Versioning next) {
-        if (tx.header().level.isAtLeast(FormatLevel.V27)) {
+        if (tx.header().level.has(FormatFeature.MARKER_GAPS)) {
             VersionGaps.noteVersioning(tx, next);
         }
         tx.header().versioning = next;

@@ -13,6 +13,7 @@ import java.util.Set;
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.ChangeLog.Slot;
 import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
@@ -162,7 +163,7 @@ public final class DivergentTable {
      * this site may have changed them there.
      */
     static void saveDivergentMetadata(Transaction tx, VersionRow row, ObjectHead atPrimary) {
-        if (tx.header().level.isAtLeast(FormatLevel.V27) && tableExists(tx.file())
+        if (tx.header().level.has(FormatFeature.COMPLETE_DIVERGENCE) && tableExists(tx.file())
                 && ExpiredTable.isDivergent(tx.file(), row)) {
             ObjectHead head = loadObjectHead(tx, row);
             for (Kind kind : List.of(Kind.TAGS, Kind.ATTRIBUTES, Kind.ACL)) {

@@ -18,6 +18,7 @@ import io.spillway.cluster.api.change.ChangeLog.Mark;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.event.NotificationRule;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
@@ -193,7 +194,7 @@ public final class ReplicationCommands {
                 || section.stretch().map(stretch -> stretch.last().isEmpty())
                         .orElse(replicationProgress.initialSyncDone());
         // A bucket that was set aside whole is listed because of the present failover.
-        boolean rejoins = section.from() == 0 && tx.header().level.isAtLeast(FormatLevel.V27);
+        boolean rejoins = section.from() == 0 && tx.header().level.has(FormatFeature.COMPLETE_DIVERGENCE);
         if (replicationProgress.initialSyncDone() && !whole && !rejoins) {
             // The peer's change log was truncated, and no promotion can close the current divergence before the resync
             // finishes.

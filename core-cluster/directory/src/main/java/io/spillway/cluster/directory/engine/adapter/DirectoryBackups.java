@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -175,7 +176,7 @@ public final class DirectoryBackups implements ContainerBackups, NamespaceBackup
             }
             return new BackupFile(ContainerFile.lastChangeOf(copy),
                     kind == Kind.FULL ? Optional.empty() : Optional.of(BackupIncrement.markOf(copy)),
-                    kind == Kind.INCREMENT, compact || router.level().isAtLeast(FormatLevel.V27));
+                    kind == Kind.INCREMENT, compact || router.level().has(FormatFeature.BACKUP_BODY_NOTES));
         } catch (UnusableBackupException | DamagedFileException e) {
             throw new ObjectStoreException.Damaged("bucket " + container
                     + " cannot be backed up, its copy is damaged: " + e.getMessage(), e);

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.ContainerDocuments;
 import io.spillway.cluster.directory.FileCommand;
@@ -42,7 +42,7 @@ public final class DirectoryDocuments implements ContainerDocuments {
     @Override
     public boolean swapDocuments(ContainerRef container, Map<String, String> expected, Map<String, String> changes)
             throws ObjectStoreException {
-        if (!router.level().isAtLeast(FormatLevel.V27)) {
+        if (!router.level().has(FormatFeature.CONDITIONAL_SETTINGS)) {
             return ContainerDocuments.super.swapDocuments(container, expected, changes);
         }
         for (Map.Entry<String, String> change : changes.entrySet()) {

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Expiry;
@@ -89,7 +89,7 @@ public final class DirectoryExpiry implements Expiry {
     @Override
     public List<TierTotals.Moves> setAsideMoves(ContainerRef container) throws ObjectStoreException {
         // A node of an earlier release does not know the query.
-        if (!router.level().isAtLeast(FormatLevel.V27)) {
+        if (!router.level().has(FormatFeature.SET_ASIDE_TOTALS)) {
             return List.of();
         }
         int pages = 0;
