@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 import io.spillway.appliance.configuration.NodeConfiguration;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.chunk.DirectoryChunkVolume;
@@ -19,6 +20,7 @@ import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.format1.Format1Migration;
 import io.spillway.membership.ClusterJoin;
+import io.spillway.membership.LevelMigration;
 
 /** Makes the data directory and the volumes of a node, and claims them for this process. */
 public final class NodeFolders {
@@ -130,11 +132,19 @@ public final class NodeFolders {
         return DataDirectory.claim(configuration.data());
     }
 
-    /**
-     * Migrates a data directory of format 1, or ends an interrupted migration. Returns the identity that it has
-     * afterwards.
-     */
-    public static NodeIdentity convertFirstFormat(Path data, NodeIdentity identity, Clock clock) throws StartException {
+    /** Migrates a data directory that is below the oldest running level. Returns the identity that it has afterwards. */
+    public static NodeIdentity migrate(Path data, NodeIdentity identity, Clock clock) throws StartException {
+        try {
+            return LevelMigration.run(data, data.resolve(DIRECTORY), convertFirstFormat(data, identity, clock));
+        } catch (IOException e) {
+            throw new StartException("the data directory " + data + " cannot be migrated from format "
+                    + identity.format() + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Migrates a data directory of format 1, or ends an interrupted migration. */
+    private static NodeIdentity convertFirstFormat(Path data, NodeIdentity identity, Clock clock)
+            throws StartException {
         Path staging = data.resolve(DIRECTORY + ".migrating");
         boolean first = identity.format() == NodeIdentity.FIRST_FORMAT;
         if (!first && !Files.exists(staging)) {
@@ -145,14 +155,14 @@ public final class NodeFolders {
         try {
             if (first) {
                 migration.prepare(identity.cluster(), clock.instant());
-                DataDirectory.raiseFormat(data, identity, Format1Migration.LEVEL);
+                DataDirectory.raiseFormat(data, identity, FormatLevel.OLDEST_RUNNING);
             }
             migration.install();
         } catch (IOException e) {
             throw new StartException(
                     "the data directory " + data + " cannot be migrated from format 1: " + e.getMessage(), e);
         }
-        return first ? identity.withFormat(Format1Migration.LEVEL.number()) : identity;
+        return first ? identity.withFormat(FormatLevel.OLDEST_RUNNING.number()) : identity;
     }
 
     public static List<Path> makeVolumes(NodeIdentity identity, List<Path> volumes) throws StartException {

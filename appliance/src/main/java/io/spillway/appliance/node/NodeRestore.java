@@ -389,7 +389,7 @@ public final class NodeRestore {
     private NodeIdentity newNodeIdentity(ClusterId cluster, List<VolumeIdentity> volumes) {
         NodeId node = volumes.isEmpty() ? new NodeId(UUID.randomUUID()) : volumes.getFirst().node();
         // The first start raises the format to the level of what was restored.
-        return new NodeIdentity(FormatLevel.BASE.number(), cluster, node,
+        return new NodeIdentity(FormatLevel.OLDEST_RUNNING.number(), cluster, node,
                 clock.instant().truncatedTo(ChronoUnit.SECONDS));
     }
 }

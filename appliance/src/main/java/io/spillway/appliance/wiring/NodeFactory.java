@@ -73,7 +73,7 @@ final class NodeFactory {
         NodeIdentity identity = directory.identity()
                 .orElseThrow(() -> new IllegalStateException(data + " was claimed without an identity"));
         NativeLibraries.useFolder(data.resolve(NodeFolders.NATIVE));
-        return NodeFolders.convertFirstFormat(data, identity, clock);
+        return NodeFolders.migrate(data, identity, clock);
     }
 
     @Singleton

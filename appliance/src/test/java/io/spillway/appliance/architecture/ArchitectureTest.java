@@ -1,5 +1,6 @@
 package io.spillway.appliance.architecture;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -157,6 +158,14 @@ class ArchitectureTest {
     static final ArchRule ONLY_THE_VERIFIER_MAKES_PROOFS = noClasses().that()
             .doNotHaveFullyQualifiedName("io.spillway.tier.release.CopyVerifier$VerifiedCopy").should()
             .implement("io.spillway.cluster.api.transition.CopyProof");
+
+    /** Other code asks for a named feature. */
+    @ArchTest
+    static final ArchRule ONLY_MIGRATIONS_NAME_A_FORMAT_LEVEL = noClasses().that()
+            .haveNameNotMatching(".*\\.(FormatLevel|FormatFeature|ReplayRule|ContainerSchema|NamespaceSchema)").should()
+            .accessFieldWhere(describe("is a numbered level",
+                    access -> access.getTargetOwner().isEquivalentTo(FormatLevel.class)
+                            && access.getName().matches("V\\d+")));
 
     @ArchTest
     static final ArchRule NO_JAVA_SERIALISATION = noClasses().should().dependOnClassesThat()

@@ -97,7 +97,7 @@ final class ContainerReader {
                                 row.number(5)),
                         container.value())
                 .orElseThrow(() -> new DamagedFileException(old.file() + " is not the file of container " + container));
-        return ContainerImport.create(path, Format1Migration.LEVEL, use, source, now,
+        return ContainerImport.create(path, use, source, now,
                 into -> new ContainerReader(old, container, into).read());
     }
 

@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.file.FileTrees;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.directory.container.backup.ContainerImport;
 import io.spillway.cluster.directory.rebuild.DirectoryImport;
@@ -28,8 +27,6 @@ import org.slf4j.LoggerFactory;
  * commit point.
  */
 public final class Format1Migration {
-    /** The oldest level whose releases read the targets of format 1. */
-    public static final FormatLevel LEVEL = FormatLevel.V24;
     private static final Logger LOG = LoggerFactory.getLogger(Format1Migration.class);
 
     private final Path directory;

@@ -27,7 +27,7 @@ final class NamespaceReader {
     private NamespaceReader() {}
 
     static void importTo(Path path, Database old, Instant now) {
-        NamespaceImport.create(path, Format1Migration.LEVEL, into -> {
+        NamespaceImport.create(path, into -> {
             forEach(old, "SELECT log_time, term FROM namespace",
                     row -> into.continueAfter(Instant.ofEpochMilli(row.number(1)), row.number(2)));
             forEach(old, "SELECT name FROM account", row -> into.addAccount(new AccountName(row.text(1))));

@@ -86,7 +86,7 @@ public final class ClusterJoin {
                     new ByteArrayInputStream(
                             client.call("POST", ClusterMembership.JOIN_PATH, request.encode(), TIMEOUT)));
             ClusterId cluster = new ClusterId(UUID.fromString(granted.readUTF()));
-            return new ClusterJoin(new NodeIdentity(FormatLevel.BASE.number(), cluster, node,
+            return new ClusterJoin(new NodeIdentity(FormatLevel.OLDEST_RUNNING.number(), cluster, node,
                     clock.instant().truncatedTo(ChronoUnit.SECONDS)), former.map(GroupMember::newMemberName).orElse(""),
                     address,
                     granted);

@@ -32,7 +32,7 @@ import io.spillway.cluster.link.RefusedCall;
  *
  * @param newest the highest format level that it supports
  * @param hasVolumes whether it brings used volumes
- * @param volumes those volumes; a node of format 23 does not list them
+ * @param volumes those volumes
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record JoinRequest(byte[] secret, NodeId node, NodeAddress address, int newest, boolean hasVolumes,
@@ -46,8 +46,8 @@ record JoinRequest(byte[] secret, NodeId node, NodeAddress address, int newest, 
         out.write(secret);
         out.writeUTF(node.toString());
         out.writeUTF(address.toString());
-        // A node of format 23 admits that number alone, and reads no further than the flag.
-        out.writeInt(FormatLevel.BASE.number());
+        // This field has no reader left, but release 26 expects it on the wire.
+        out.writeInt(FormatLevel.OLDEST_RUNNING.number());
         out.writeBoolean(hasVolumes);
         out.writeInt(newest);
         for (VolumeIdentity volume : volumes) {

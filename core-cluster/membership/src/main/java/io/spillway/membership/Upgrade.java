@@ -13,7 +13,6 @@ import io.spillway.cluster.datadirectory.DataDirectory;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.link.RefusedCall;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,11 +78,8 @@ public final class Upgrade {
             return Integer.valueOf(new String(nodes.client(node.address()).call("GET", SUPPORTED_LEVEL_PATH,
                     new byte[0], TIMEOUT),
                     StandardCharsets.US_ASCII));
-        } catch (IOException e) {
-            // A release of format 23 does not have this path.
-            return e instanceof RefusedCall refused && refused.status() == RefusedCall.NOT_FOUND
-                    ? Integer.valueOf(FormatLevel.BASE.number())
-                    : null;
+        } catch (IOException _) {
+            return null;
         }
     }
 

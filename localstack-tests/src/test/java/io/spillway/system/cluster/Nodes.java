@@ -11,8 +11,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -243,6 +241,12 @@ public final class Nodes implements AutoCloseable {
         }
         launches.set(index, launches.get(index).of(lib));
         restart(index);
+    }
+
+    /** Starts another build in the place of all nodes, which have stopped. */
+    void restartAllWith(Path lib) throws IOException, InterruptedException {
+        launches.replaceAll(launch -> launch.of(lib));
+        restartAll();
     }
 
     /** All at once, since each waits for the others. */

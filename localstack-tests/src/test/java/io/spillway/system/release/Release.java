@@ -2,6 +2,7 @@ package io.spillway.system.release;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -37,6 +38,13 @@ public enum Release {
     /** What was recorded of it. */
     Path fixture(String name) {
         return FOLDER.resolve("format-" + format).resolve(name);
+    }
+
+    /** Unpacks what it stored: the data directory, the targets and the keys. */
+    public void unpack(Path folder) throws IOException, InterruptedException {
+        run(folder, "tar", "--xattrs", "--no-same-owner", "-xzf", fixture("stored.tar.gz").toString());
+        // An upgrade runs on the same folder. This file would reveal a copy, whose releases wait.
+        Files.deleteIfExists(folder.resolve("data/machine"));
     }
 
     /** Its sources and their build, which takes some minutes the first time. */

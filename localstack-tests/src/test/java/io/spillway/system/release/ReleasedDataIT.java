@@ -37,12 +37,6 @@ class ReleasedDataIT {
     @TempDir
     Path folder;
 
-    private void unpack(Release release) throws Exception {
-        Release.run(folder, "tar", "--xattrs", "--no-same-owner", "-xzf", release.fixture("stored.tar.gz").toString());
-        // An upgrade runs on the same folder. This file would reveal a copy, whose releases wait.
-        Files.deleteIfExists(folder.resolve("data/machine"));
-    }
-
     private ApplianceProcess serve(String data) throws Exception {
         return ApplianceProcess.start(ReleaseProgram.launch(folder, data).with(KEEP_UPLOADS));
     }
@@ -131,7 +125,7 @@ class ReleasedDataIT {
 
     @Test
     void theDashboardFinishesTheUpgrade() throws Exception {
-        unpack(Release.latest());
+        Release.latest().unpack(folder);
         try (Console console = Console.open(); ApplianceProcess appliance = serve("data")) {
             console.logIn(appliance);
             console.go("/nodes");
@@ -147,12 +141,11 @@ class ReleasedDataIT {
     @ParameterizedTest
     @MethodSource("io.spillway.system.release.Release#selected")
     void itsDataDirectoryOpensAfterACrashAndIsUpgraded(Release release) throws Exception {
-        unpack(release);
+        release.unpack(folder);
         try (ApplianceProcess appliance = serve("data")) {
             assertAllObjects(release, appliance);
-            // Format 1 is migrated at once; from 23 on, the way back stays open.
-            assertThat(folder.resolve("data/identity")).content()
-                    .contains("format=" + (release == Release.FORMAT_1 ? 24 : release.format));
+            // Older formats are migrated at once; the way back to the last release stays open.
+            assertThat(folder.resolve("data/identity")).content().contains("format=" + Release.latest().format);
 
             JsonNode status = ask("data", "cluster", "upgrade", "status");
             assertThat(status.get("state").asText()).isEqualTo("READY");
@@ -204,7 +197,7 @@ class ReleasedDataIT {
     @ParameterizedTest
     @MethodSource("targets")
     void itsBackupsRestoreWhatItsTargetHolds(Release release, String target) throws Exception {
-        unpack(release);
+        release.unpack(folder);
         List<Object> restore = new ArrayList<>(
                 List.of("backup", "restore", "--from", target, "--type", "directory", "--path",
                         folder.resolve(target), "--data", folder.resolve("restored"), "--master-key",
@@ -243,7 +236,7 @@ class ReleasedDataIT {
     @Test
     @Tag("faults")
     void theMigrationOfFormat1ResumesAfterACrashAtEachStep() throws Exception {
-        unpack(Release.FORMAT_1);
+        Release.FORMAT_1.unpack(folder);
         Release.run(folder, "cp", "-a", "data/directory", "before");
         for (String crashed : List.of("mkdir directory.migrating; echo torn > directory.migrating/directory.db",
                 "mv directory directory.migrating; mv directory.format-1 directory",
@@ -258,7 +251,7 @@ class ReleasedDataIT {
 
     @Test
     void aPolicyOfFormat1ArrivesPausedAndRunsOnceItIsResumed() throws Exception {
-        unpack(Release.FORMAT_1);
+        Release.FORMAT_1.unpack(folder);
         try (ApplianceProcess appliance = serve("data"); S3Client s3 = client(appliance, "data")) {
             assertThat(ask("data", "policy", "list").at("/0/state").asText()).isEqualTo("paused");
 

@@ -1,5 +1,6 @@
 package io.spillway.replication.stream;
 
+import io.spillway.cluster.api.format.FormatFeature;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +90,7 @@ final class SectionSource {
                 Optional.empty());
         return directory.stream().nextSection(container, ask(container,
                 new Progress(then, List.of(), now.lateSince(), now.maxSectionBytes()), List.of(), Map.of()))
-                .filter(next -> peerHas(next.minimumLevel()));
+                .filter(next -> peerHas(next.requiredFeature().map(FormatFeature::level).orElse(FormatLevel.OLDEST_RUNNING)));
     }
 
     private Ask ask(ContainerRef container, Progress now, List<LateSlot> wanted, Map<VersionId, String> unsendable)
@@ -127,7 +128,7 @@ final class SectionSource {
 
     /** An older site would drop what it does not know, and count as complete. */
     void requireLevel(Section section) throws IOException {
-        int needed = section.minimumLevel().number();
+        int needed = section.requiredFeature().map(FormatFeature::level).orElse(FormatLevel.OLDEST_RUNNING).number();
         if (peerLevel < needed) {
             throw new IOException(
                     "the bucket has objects or settings of format level " + needed + ", and the other site has level "

@@ -130,7 +130,8 @@ public final class SealedFunctions implements FunctionRows, SecretStore {
         }
         Outcome outcome = directory.propose(new ChangeFunctions(account(name),
                 seal(account(name), Map.of(id(name), value)), /* createsAccount= */ true,
-                Optional.of(sealed.orElse("")).filter(_ -> directory.levels().has(FormatFeature.CONDITIONAL_SETTINGS))));
+                Optional.of(sealed.orElse(""))
+                        .filter(_ -> directory.levels().has(FormatFeature.CONDITIONAL_SETTINGS))));
         if (outcome instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
             return false;
         }

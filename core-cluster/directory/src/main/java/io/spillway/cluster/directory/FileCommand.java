@@ -9,11 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.digest.Digests;
 import io.spillway.cluster.api.event.NotificationRule;
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
@@ -57,7 +56,7 @@ public sealed interface FileCommand extends ContainerCommand {
      *
      * @param force whether to give up a damaged file that still opens
      */
-    record AbandonFile(ContainerRef container, boolean force) implements FileCommand, Level24 {
+    record AbandonFile(ContainerRef container, boolean force) implements FileCommand {
         public AbandonFile(ContainerRef container) {
             this(container, false);
         }
@@ -67,14 +66,14 @@ public sealed interface FileCommand extends ContainerCommand {
      * Puts a file back in use after entry {@code from} has met a bad row on every member. None has applied its commands
      * since.
      */
-    record ResumeFile(ContainerRef container, long from) implements FileCommand, Level24 {}
+    record ResumeFile(ContainerRef container, long from) implements FileCommand {}
 
     /**
      * One step of the bucket's move to another Raft group (ADR 44). Each step can be repeated.
      *
      * @param move counts the bucket's moves, so that a late step of an earlier one has no effect
      */
-    record Handoff(ContainerRef container, long move, Step step) implements FileCommand, Level24 {
+    record Handoff(ContainerRef container, long move, Step step) implements FileCommand {
         public enum Step {
             EXPECT, FREEZE, ADOPT, RESUME, EVICT
         }
@@ -103,12 +102,7 @@ public sealed interface FileCommand extends ContainerCommand {
 
     /** Replaces the container's settings document of one kind; without a document it is removed. */
     record SetDocument(ContainerRef container, String kind,
-            Optional<String> document) implements FileCommand {
-        @Override
-        public FormatLevel minimumLevel() {
-            return BucketAccess.needsLevel25(kind, document.orElse("")) ? FormatLevel.V25 : FormatLevel.V24;
-        }
-    }
+            Optional<String> document) implements FileCommand {}
 
     /**
      * Replaces several settings documents, or none. Refused with {@link Refusal.ConditionFailed} if any document has
@@ -130,8 +124,8 @@ public sealed interface FileCommand extends ContainerCommand {
         }
 
         @Override
-        public FormatLevel minimumLevel() {
-            return FormatLevel.V27;
+        public Optional<FormatFeature> requiredFeature() {
+            return Optional.of(FormatFeature.CONDITIONAL_SETTINGS);
         }
     }
 

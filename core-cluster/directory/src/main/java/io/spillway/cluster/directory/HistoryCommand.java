@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.history.LaterWrites;
 import io.spillway.cluster.api.history.ProtectionQueue;
@@ -20,16 +20,11 @@ import io.spillway.cluster.directory.ContainerCommand.Graces;
 
 /** Keeps a bucket's history and its protection, and rolls it back. */
 public sealed interface HistoryCommand extends ContainerCommand {
-    @Override
-    default FormatLevel minimumLevel() {
-        return FormatLevel.V25;
-    }
-
     record ConfigureProtection(ContainerRef container, Duration keep,
             Optional<String> target) implements HistoryCommand {}
 
     /**
-     * Rolls keys back and returns {@link Outcome.RolledBack}. From level 26 on, the bucket counts the job's changes.
+     * Rolls keys back and returns {@link Outcome.RolledBack}. The bucket counts the job's changes.
      */
     record RollBack(ContainerRef container, Instant moment, long position, List<Key> keys,
             Optional<String> job) implements HistoryCommand {
@@ -55,28 +50,13 @@ public sealed interface HistoryCommand extends ContainerCommand {
             ClusterId site) implements HistoryCommand {}
 
     /** Moves events back that a fast clock has dated in the future. */
-    record CorrectHistoryTimes(ContainerRef container) implements HistoryCommand {
-        @Override
-        public FormatLevel minimumLevel() {
-            return FormatLevel.V26;
-        }
-    }
+    record CorrectHistoryTimes(ContainerRef container) implements HistoryCommand {}
 
     /** Remembers a wave of overwrites or deletes. */
-    record NoteWave(ContainerRef container, History.OpenWave wave) implements HistoryCommand {
-        @Override
-        public FormatLevel minimumLevel() {
-            return FormatLevel.V26;
-        }
-    }
+    record NoteWave(ContainerRef container, History.OpenWave wave) implements HistoryCommand {}
 
     /** Closes the recorded wave of overwrites or deletes. Earlier changes do not count towards another wave. */
-    record SettleWave(ContainerRef container) implements HistoryCommand {
-        @Override
-        public FormatLevel minimumLevel() {
-            return FormatLevel.V26;
-        }
-    }
+    record SettleWave(ContainerRef container) implements HistoryCommand {}
 
     /** Takes or discards writes that a restore has set aside. */
     record SettleLaterWrites(ContainerRef container, List<Long> ids, LaterWrites.Decision decision, Graces graces)
@@ -87,8 +67,8 @@ public sealed interface HistoryCommand extends ContainerCommand {
         }
 
         @Override
-        public FormatLevel minimumLevel() {
-            return FormatLevel.V27;
+        public Optional<FormatFeature> requiredFeature() {
+            return Optional.of(FormatFeature.LATER_WRITES);
         }
     }
 

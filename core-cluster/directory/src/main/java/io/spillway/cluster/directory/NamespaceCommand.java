@@ -9,7 +9,7 @@ import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.event.MissedEvent;
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.Namespace;
@@ -71,7 +71,7 @@ public sealed interface NamespaceCommand extends Command {
      * @param documents sealed, by ID; an empty one is removed
      */
     record ChangeIdentities(AccountName account, String expected, String revision,
-            Map<String, String> documents) implements NamespaceCommand, Level24 {
+            Map<String, String> documents) implements NamespaceCommand {
         public ChangeIdentities {
             documents = Map.copyOf(documents);
         }
@@ -86,7 +86,7 @@ public sealed interface NamespaceCommand extends Command {
     *     {@link Refusal.ConditionFailed}
     */
     record ChangeFunctions(AccountName account, Map<String, String> rows, boolean createsAccount,
-            Optional<String> expected) implements NamespaceCommand, Level24 {
+            Optional<String> expected) implements NamespaceCommand {
         /** The function rows in the table {@code setting} have this name prefix. */
         public static final String PREFIX = "deployment/";
 
@@ -95,8 +95,8 @@ public sealed interface NamespaceCommand extends Command {
         }
 
         @Override
-        public FormatLevel minimumLevel() {
-            return expected.isPresent() ? FormatLevel.V27 : FormatLevel.V24;
+        public Optional<FormatFeature> requiredFeature() {
+            return expected.isPresent() ? Optional.of(FormatFeature.CONDITIONAL_SETTINGS) : Optional.empty();
         }
 
         /** A module has no effect until a record names it. */
@@ -114,7 +114,7 @@ public sealed interface NamespaceCommand extends Command {
     /**
      * Keeps what containers hold.
      *
-     * @param seen from format level 25 on, the index that the counter's directory.db had applied before it read the
+     * @param seen the index that the counter's directory.db had applied before it read the
      *     containers. The command is refused if one of them was counted after that. Without it, the last count holds
      */
     record CountUsage(List<Count> counts, Optional<Long> seen) implements NamespaceCommand {
@@ -127,7 +127,7 @@ public sealed interface NamespaceCommand extends Command {
         }
     }
 
-    /** @param uploads counted from format level 24 on */
+    /** @param uploads empty only in a replayed entry of format 23 */
     record Count(ContainerRef container, AccountName account, Usage usage, Optional<OpenUploads> uploads) {
         public Count(ContainerRef container, AccountName account, Usage usage) {
             this(container, account, usage, Optional.empty());
@@ -156,7 +156,7 @@ public sealed interface NamespaceCommand extends Command {
     record RemoveSite() implements NamespaceCommand {}
 
     /** Creates, removes or pairs a namespace other than the default one. */
-    sealed interface OfNamespace extends NamespaceCommand, Level24 {}
+    sealed interface OfNamespace extends NamespaceCommand {}
 
     /** Creates a namespace, or replaces its settings. */
     record PutNamespace(Namespace namespace) implements OfNamespace {}
@@ -178,12 +178,7 @@ public sealed interface NamespaceCommand extends Command {
     record AdoptContainer(ContainerEntry container) implements NamespaceCommand {}
 
     /** Gives a draining container its name back; it is then created like a new one. Returns {@link Outcome.Created}. */
-    record ReclaimName(ContainerRef container, boolean following) implements NamespaceCommand {
-        @Override
-        public FormatLevel minimumLevel() {
-            return FormatLevel.V25;
-        }
-    }
+    record ReclaimName(ContainerRef container, boolean following) implements NamespaceCommand {}
 
     /** Records an event that a webhook missed, and deletes the oldest such records. */
     record NoteMissed(String webhook, MissedEvent event) implements NamespaceCommand {}
@@ -221,5 +216,5 @@ public sealed interface NamespaceCommand extends Command {
     record RaiseLevel(int level) implements NamespaceCommand {}
 
     /** Replaces a setting of the group map if it has the expected value. An empty text stands for an absent setting. */
-    record SwapSetting(String name, String expected, String value) implements NamespaceCommand, Level24 {}
+    record SwapSetting(String name, String expected, String value) implements NamespaceCommand {}
 }

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.imports.DirectPack;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
@@ -49,8 +49,8 @@ public sealed interface ObjectCommand extends ContainerCommand {
         }
 
         @Override
-        public FormatLevel minimumLevel() {
-            return levelOf(condition);
+        public Optional<FormatFeature> requiredFeature() {
+            return featureOf(condition);
         }
     }
 
@@ -77,8 +77,8 @@ public sealed interface ObjectCommand extends ContainerCommand {
         }
 
         @Override
-        public FormatLevel minimumLevel() {
-            return levelOf(condition);
+        public Optional<FormatFeature> requiredFeature() {
+            return featureOf(condition);
         }
     }
 
@@ -102,10 +102,10 @@ public sealed interface ObjectCommand extends ContainerCommand {
      *     {@link Refusal.ConditionFailed}
      */
     record SetObjectAcl(ContainerRef container, ObjectKey key, VersionId version, Optional<String> acl,
-            Optional<String> expected) implements ObjectCommand, Level24 {
+            Optional<String> expected) implements ObjectCommand {
         @Override
-        public FormatLevel minimumLevel() {
-            return expected.isPresent() ? FormatLevel.V27 : FormatLevel.V24;
+        public Optional<FormatFeature> requiredFeature() {
+            return expected.isPresent() ? Optional.of(FormatFeature.CONDITIONAL_SETTINGS) : Optional.empty();
         }
     }
 
@@ -115,7 +115,7 @@ public sealed interface ObjectCommand extends ContainerCommand {
      * container with versions.
      */
     record RenameObjects(ContainerRef container, List<Rename> renames, Optional<FileOperations.ClientToken> token,
-            Graces graces) implements ObjectCommand, Level24 {
+            Graces graces) implements ObjectCommand {
         public RenameObjects {
             renames = List.copyOf(renames);
         }
@@ -128,7 +128,7 @@ public sealed interface ObjectCommand extends ContainerCommand {
     }
 
     /** Commits a copy and deletes its source, or does neither. Answers as the commit does. */
-    record MoveObject(CommitObject commit, DeleteObject delete) implements ObjectCommand, Level24 {
+    record MoveObject(CommitObject commit, DeleteObject delete) implements ObjectCommand {
         @Override
         public ContainerRef container() {
             return commit.container();
@@ -140,7 +140,7 @@ public sealed interface ObjectCommand extends ContainerCommand {
      * is.
      */
     record UpdateAttributes(ContainerRef container, ObjectKey key, VersionId version, ObjectAttributes expected,
-            ObjectAttributes attributes) implements ObjectCommand, Level24 {}
+            ObjectAttributes attributes) implements ObjectCommand {}
 
     /** Changes the lock of the current or an exact version, and nothing else of it. */
     record LockObject(ContainerRef container, ObjectKey key, Optional<VersionId> version, ObjectLock.Change change,
@@ -149,10 +149,10 @@ public sealed interface ObjectCommand extends ContainerCommand {
     /**
     * A commit whose version has the times that it had in another system. Returns {@link Outcome.Written}.
     *
-    * @param lastRead from format level 25; part of the commit, so that no rule ever sees the version as idle
+    * @param lastRead part of the commit, so that no rule ever sees the version as idle
     */
     record ImportObject(CommitObject commit, Instant modified,
-            Optional<Instant> lastRead) implements ObjectCommand, Level24 {
+            Optional<Instant> lastRead) implements ObjectCommand {
         public ImportObject(CommitObject commit, Instant modified) {
             this(commit, modified, Optional.empty());
         }
@@ -179,11 +179,6 @@ public sealed interface ObjectCommand extends ContainerCommand {
                 }
             }
         }
-
-        @Override
-        public FormatLevel minimumLevel() {
-            return FormatLevel.V26;
-        }
     }
 
     /**
@@ -206,8 +201,8 @@ public sealed interface ObjectCommand extends ContainerCommand {
         }
 
         @Override
-        public FormatLevel minimumLevel() {
-            return replacesObjects() ? FormatLevel.V27 : FormatLevel.V26;
+        public Optional<FormatFeature> requiredFeature() {
+            return replacesObjects() ? Optional.of(FormatFeature.PACKED_REPLACEMENTS) : Optional.empty();
         }
     }
 
@@ -219,11 +214,6 @@ public sealed interface ObjectCommand extends ContainerCommand {
         @Override
         public ContainerRef container() {
             return object.container();
-        }
-
-        @Override
-        public FormatLevel minimumLevel() {
-            return FormatLevel.V26;
         }
     }
 
@@ -238,8 +228,8 @@ public sealed interface ObjectCommand extends ContainerCommand {
     record NoteChangeTime(ContainerRef container, ObjectKey key, VersionId version,
             String time) implements ObjectCommand {
         @Override
-        public FormatLevel minimumLevel() {
-            return FormatLevel.V27;
+        public Optional<FormatFeature> requiredFeature() {
+            return Optional.of(FormatFeature.CHANGE_TIME_NOTES);
         }
     }
 
@@ -247,7 +237,7 @@ public sealed interface ObjectCommand extends ContainerCommand {
      * Replaces the current null version by its encrypted copy, which keeps its times. Refused if anything about the
      * version has changed, or versioning is enabled. Returns {@link Outcome.Written}.
      */
-    record EncryptObject(CommitObject commit, VersionId expected) implements ObjectCommand, Level24 {
+    record EncryptObject(CommitObject commit, VersionId expected) implements ObjectCommand {
         @Override
         public ContainerRef container() {
             return commit.container();
@@ -256,7 +246,7 @@ public sealed interface ObjectCommand extends ContainerCommand {
 
     /** Makes a delete marker with the time that it had in another system. Returns {@link Outcome.Marked}. */
     record ImportMarker(ContainerRef container, ObjectKey key, VersionId marker, Instant modified,
-            WriteCondition condition, Graces graces) implements ObjectCommand, Level24 {}
+            WriteCondition condition, Graces graces) implements ObjectCommand {}
 
     record BeginUpload(ContainerRef container, UploadId upload, UploadHead head) implements ObjectCommand {}
 
@@ -267,11 +257,6 @@ public sealed interface ObjectCommand extends ContainerCommand {
         public CommitPart(ContainerRef container, UploadId upload, WriteId write, int number, long size, String etag,
                 List<Checksum> checksums, List<Metachunk> metachunks) {
             this(container, upload, write, number, size, etag, checksums, metachunks, Optional.empty());
-        }
-
-        @Override
-        public FormatLevel minimumLevel() {
-            return nonce.isPresent() ? FormatLevel.V24 : FormatLevel.BASE;
         }
 
         public CommitPart {
@@ -295,8 +280,8 @@ public sealed interface ObjectCommand extends ContainerCommand {
         }
 
         @Override
-        public FormatLevel minimumLevel() {
-            return levelOf(condition);
+        public Optional<FormatFeature> requiredFeature() {
+            return featureOf(condition);
         }
     }
 
@@ -308,11 +293,9 @@ public sealed interface ObjectCommand extends ContainerCommand {
     record AbortUpload(ContainerRef container, UploadId upload,
             Optional<Instant> untouchedSince) implements ObjectCommand {}
 
-    private static FormatLevel levelOf(WriteCondition condition) {
-        return switch (condition) {
-            case WriteCondition.IfVersioned _ -> FormatLevel.V27;
-            case WriteCondition.IfVersion _ -> FormatLevel.V24;
-            default -> FormatLevel.BASE;
-        };
+    private static Optional<FormatFeature> featureOf(WriteCondition condition) {
+        return condition instanceof WriteCondition.IfVersioned
+                ? Optional.of(FormatFeature.VERSIONED_WRITE_CONDITION)
+                : Optional.empty();
     }
 }

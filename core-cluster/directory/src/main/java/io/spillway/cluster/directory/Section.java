@@ -7,20 +7,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.change.ChangeLog.Mark;
-import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.event.NotificationRule;
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
-import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.Containers.Versioning;
-import io.spillway.cluster.api.object.ObjectFilters;
 import io.spillway.cluster.api.object.ObjectLock;
-import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
@@ -39,7 +34,7 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
  * @param renamed versions that moved from the items' slots to other keys; absent if none did
  * @param omitsAfter present if changes to keys after this mark are left to later ranges. The receiver's initial sync
  *     must be exactly there, or it would never get those changes.
- * @param history the history of the changes, if the bucket has one; ignored below format level 26
+ * @param history the history of the changes, if the bucket has one
  * @param showAt present if the bucket would be in a state that never existed after this section. The receiver defers
  *     it, and applies it together with the later sections that reach this position.
  */
@@ -81,35 +76,15 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
      */
     public record Renamed(VersionId version, ObjectKey origin, ObjectKey key, long stamp) {}
 
-    /** The lowest format level at which a site can store all of it. */
-    public FormatLevel minimumLevel() {
-        if (showAt.isPresent() || items.stream()
-                .anyMatch(item -> item instanceof Item.Version version && version.head().lock().freed().isPresent())) {
-            return FormatLevel.V27;
+    /** Returns the feature without which a site cannot store this section, if there is one. */
+    public Optional<FormatFeature> requiredFeature() {
+        if (showAt.isPresent()) {
+            return Optional.of(FormatFeature.ORDERED_REPLICATION);
         }
-        if (omitsAfter.isPresent() || encrypted()
-                .anyMatch(head -> Envelope.requiredLevel(head.attributes()) == FormatLevel.V25)
-                || settings.flatMap(Settings::documents).stream().flatMap(documents -> documents.entrySet().stream())
-                        .anyMatch(document -> BucketAccess.needsLevel25(document.getKey(), document.getValue()))) {
-            return FormatLevel.V25;
-        }
-        if (renamed.isPresent() || items.stream().anyMatch(
-                item -> item instanceof Item.Version version && (Checksum.needLevel24(version.head().checksums())
-                        || version.origin().isPresent()
-                        || version.head().attributes().system(ObjectFilters.MANIFEST).isPresent()
-                        || hasLongSystemAttribute(version.head().attributes())))) {
-            return FormatLevel.V24;
-        }
-        boolean namesTarget = settings.flatMap(Settings::lifecycle).filter(StoredLifecycle::namesTarget).isPresent();
-        return namesTarget || encrypted().findAny().isPresent() || settings.flatMap(Settings::documents).isPresent()
-                ? FormatLevel.V24
-                : FormatLevel.BASE;
-    }
-
-    /** Format 23 returns system attributes as headers, and clients and proxies refuse long ones. */
-    private static boolean hasLongSystemAttribute(ObjectAttributes attributes) {
-        return attributes.headers().entrySet().stream().anyMatch(header -> header.getValue().length() > 2048
-                && !attributes.visible().headers().containsKey(header.getKey()));
+        return items.stream()
+                .anyMatch(item -> item instanceof Item.Version version && version.head().lock().freed().isPresent())
+                        ? Optional.of(FormatFeature.SHARE_LEDGER)
+                        : Optional.empty();
     }
 
     /** Returns the object that an ordered bucket waits for. A section that names one is not to be sent. */
@@ -126,12 +101,6 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
                 .anyMatch(event -> event.before().isPresent());
         return edits || settings.isPresent() || renamed.isPresent() || items.stream()
                 .anyMatch(item -> item instanceof Item.Version version && version.head().partSizes().size() > 100);
-    }
-
-    /** The versions with server-side encryption. */
-    private Stream<ObjectHead> encrypted() {
-        return items.stream().filter(Item.Version.class::isInstance).map(item -> ((Item.Version) item).head())
-                .filter(head -> Envelope.isIn(head.attributes()));
     }
 
     /**
@@ -336,8 +305,8 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
      *
      * @param remote the number of versions stored only in a target
      * @param digest equal at two sites if everything that clients see is equal
-     * @param settings sent with the first range, except by earlier releases
-     * @param exemptions a hash of the exemptions; absent from earlier releases
+     * @param settings sent with the first range
+     * @param exemptions a hash of the exemptions
      * @param reads a hash of the last read times, which each site also records itself
      */
     public record Check(long position, Stretch stretch, long slots, long bytes, long remote, String digest,

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
@@ -52,8 +52,8 @@ public sealed interface StreamCommand extends ContainerCommand {
         }
 
         @Override
-        public FormatLevel minimumLevel() {
-            return section.minimumLevel();
+        public Optional<FormatFeature> requiredFeature() {
+            return section.requiredFeature();
         }
     }
 
@@ -98,11 +98,11 @@ public sealed interface StreamCommand extends ContainerCommand {
 
     /** Repeats at the primary what a former primary had not replicated. It weakens no version's lock. */
     record ApplyDivergent(ContainerRef container, DivergentChange change, DivergentChange.Scope scope,
-            Graces graces) implements StreamCommand, Level24 {}
+            Graces graces) implements StreamCommand {}
 
     /** Marks the locks of divergent changes as merged, or forgets the changes altogether. */
     record SettleDivergent(ContainerRef container, List<Long> ids,
-            DivergentChange.Scope scope) implements StreamCommand, Level24 {}
+            DivergentChange.Scope scope) implements StreamCommand {}
 
     /**
      * Permanently deletes divergent versions that an operator has discarded, except locked ones. Returns

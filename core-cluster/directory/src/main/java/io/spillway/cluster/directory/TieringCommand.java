@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VersionId;
@@ -44,22 +44,12 @@ public sealed interface TieringCommand extends ContainerCommand {
      * nothing.
      */
     record NoteRestore(ContainerRef container, ObjectKey key, VersionId version,
-            boolean completed) implements TieringCommand {
-        @Override
-        public FormatLevel minimumLevel() {
-            return FormatLevel.V25;
-        }
-    }
+            boolean completed) implements TieringCommand {}
 
     /** Adds to the read counts of versions; one that is gone changes nothing. */
     record CountReads(ContainerRef container, List<ReadCount> reads) implements TieringCommand {
         public CountReads {
             reads = List.copyOf(reads);
-        }
-
-        @Override
-        public FormatLevel minimumLevel() {
-            return FormatLevel.V25;
         }
     }
 
@@ -71,11 +61,6 @@ public sealed interface TieringCommand extends ContainerCommand {
         public RetainVersions {
             versions = List.copyOf(versions);
         }
-
-        @Override
-        public FormatLevel minimumLevel() {
-            return FormatLevel.V25;
-        }
     }
 
     /** Does what {@link Ledger#update} says. Returns {@link Outcome.Moved}. */
@@ -85,8 +70,8 @@ public sealed interface TieringCommand extends ContainerCommand {
         }
 
         @Override
-        public FormatLevel minimumLevel() {
-            return FormatLevel.V27;
+        public Optional<FormatFeature> requiredFeature() {
+            return Optional.of(FormatFeature.SHARE_LEDGER);
         }
     }
 
@@ -193,7 +178,7 @@ public sealed interface TieringCommand extends ContainerCommand {
      *
      * @param expected as in {@link CommitPack}, as is {@code deadUntil}
      * @param former the key of the source pack
-     * @param others the keys of further source packs; from format level 25 on
+     * @param others the keys of further source packs
      * @param storageClass the class of the new pack
      */
     record Repack(ContainerRef container, long expected, String former, Optional<List<String>> others,
@@ -254,11 +239,6 @@ public sealed interface TieringCommand extends ContainerCommand {
             if (versions.stream().map(RecalledVersion::write).distinct().count() < versions.size()) {
                 throw new IllegalArgumentException("each recalled version needs a write of its own");
             }
-        }
-
-        @Override
-        public FormatLevel minimumLevel() {
-            return FormatLevel.V26;
         }
     }
 

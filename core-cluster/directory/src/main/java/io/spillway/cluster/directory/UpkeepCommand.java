@@ -6,7 +6,6 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.GarbageNote;
@@ -20,13 +19,12 @@ public sealed interface UpkeepCommand extends ContainerCommand {
     /**
      * Records that the namespace's usage includes this container up to a change.
      *
-     * @param read from format level 25 on; the command is ignored if the file has changed since
+     * @param read the command is ignored if the file has changed since
      */
     record NoteCount(ContainerRef container, long position, Optional<OpenUploads> uploads,
             Optional<Read> read) implements UpkeepCommand {
         /** The last log entry that the file had applied when it was counted, and its figures. */
         public record Read(long applied, Usage usage) {}
-
     }
 
     record SettleGarbage(ContainerRef container, List<Long> notes) implements UpkeepCommand {
@@ -68,7 +66,7 @@ public sealed interface UpkeepCommand extends ContainerCommand {
     }
 
     /** Removes a page of expired operation outcomes from a container that gets too few writes to do so. */
-    record TrimOperations(ContainerRef container) implements UpkeepCommand, Level24 {}
+    record TrimOperations(ContainerRef container) implements UpkeepCommand {}
 
     record RecordBackup(ContainerRef container, RemoteObject backup, long sequence,
             Optional<ContainerBackups.Chain> chain)
@@ -76,22 +74,17 @@ public sealed interface UpkeepCommand extends ContainerCommand {
                 UpkeepCommand {}
 
     /** Starts the journal of changed rows that incremental backups need. */
-    record StartJournal(ContainerRef container) implements UpkeepCommand, Level24 {}
+    record StartJournal(ContainerRef container) implements UpkeepCommand {}
 
     /** Indexes the file times of the next page of versions that were written before the index existed. */
-    record IndexFileTimes(ContainerRef container) implements UpkeepCommand, Level24 {}
+    record IndexFileTimes(ContainerRef container) implements UpkeepCommand {}
 
     /**
      * Adds a page of older metachunks to the reverse directory. Answers {@link Outcome.Moved} with their number, 0 at
      * the end.
      */
-    record IndexChunks(ContainerRef container) implements UpkeepCommand, Level24 {}
+    record IndexChunks(ContainerRef container) implements UpkeepCommand {}
 
     /** Adds a page of the cohorts and packs from before level 26 to the bucket's sums. */
-    record FillTotals(ContainerRef container) implements UpkeepCommand {
-        @Override
-        public FormatLevel minimumLevel() {
-            return FormatLevel.V26;
-        }
-    }
+    record FillTotals(ContainerRef container) implements UpkeepCommand {}
 }

@@ -16,10 +16,7 @@ public final class CommandCodec {
     /** Format 1: CBOR of the records of this package's types, names as in {@link TypeNames}. */
     static final byte FORMAT_VERSION = 1;
 
-    /**
-     * This byte and the level's number precede an operation above the base level. Releases without format levels reject
-     * it.
-     */
+    /** This byte and the level's number precede an operation. Those that format 23 has left in a log have neither. */
     private static final byte LEVEL_PREFIX = 0x7f;
 
     /** The CBOR body of an operation. The format level precedes it, so that the level is checked first. */
@@ -33,11 +30,9 @@ public final class CommandCodec {
                 .orElseGet(() -> prependFormat(
                         Cbor.encode(new Body(operation.id(), operation.time(), operation.command(), operation.lag(),
                                 operation.ahead(), operation.origin()))));
-        return operation.level() == FormatLevel.BASE
-                ? body
-                : ByteBuffer.allocate(2 + body.length).put(LEVEL_PREFIX).put((byte) operation.level().number())
-                        .put(body)
-                        .array();
+        return ByteBuffer.allocate(2 + body.length).put(LEVEL_PREFIX).put((byte) operation.level().number())
+                .put(body)
+                .array();
     }
 
     /**

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.directory.Command;
 import io.spillway.cluster.directory.Directory.OperationId;
@@ -23,7 +24,8 @@ public record Operation(OperationId id, Instant time, Command command, Optional<
     /** Creates an operation at the lowest format level that its command allows. */
     public Operation(OperationId id, Instant time, Command command, Optional<Duration> lag, Optional<Duration> ahead,
             Optional<Origin> origin) {
-        this(id, time, command, lag, ahead, origin, command.minimumLevel());
+        this(id, time, command, lag, ahead, origin,
+                command.requiredFeature().map(FormatFeature::level).orElse(FormatLevel.OLDEST_RUNNING));
     }
 
     /** Creates an internal operation without clock corrections. */

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.account.Usage;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.Tags;
@@ -94,7 +93,8 @@ public final class ContainerApplier {
         }
         return switch (command) {
             case FileCommand.CreateFile _ -> tx.header().state == Header.State.CLOSED
-                    && tx.header().level.isAtLeast(FormatLevel.V25) ? new Outcome.Closed() : new Outcome.Done();
+                    ? new Outcome.Closed()
+                    : new Outcome.Done();
             case HistoryCommand.RecreateFile _ -> new Outcome.Done();
             case HistoryCommand.ReopenFile reopen -> reopen(tx, reopen);
             case HistoryCommand.ConfigureProtection configure -> ProtectionRow.configure(tx, configure);

@@ -14,7 +14,6 @@ import java.util.function.Supplier;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.change.Origin;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectLock;
@@ -79,7 +78,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
         this.objectLockSettings = Optional.ofNullable(header.locking);
         this.hasFollowers = header.followers > 0;
         this.inUse = header.isInUse();
-        this.handoff = file.write(database -> HandoffState.load(database, header));
+        this.handoff = file.write(HandoffState::load);
         this.deadlines = lifecycle ? Optional.of(new DeadlineCache()) : Optional.empty();
     }
 
@@ -174,6 +173,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
             long before = header.lastOperationMillis;
             HandoffState moving = handoff;
             for (Operation operation : operations) {
+                header.entryLevel = operation.level();
                 if (!header.level.isAtLeast(operation.level())) {
                     // Outside the operation's savepoint, so that every member migrates at this entry, whatever the
                     // outcome.
@@ -185,7 +185,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
                 }
                 if (operation.command() instanceof FileCommand.Handoff step) {
                     outcomes.add(CommandCodec.encode(moving.apply(database, header, step)));
-                    moving = HandoffState.load(database, header);
+                    moving = HandoffState.load(database);
                 } else if (moving.isServing()) {
                     header.lastOperationMillis = Math.max(header.lastOperationMillis, operation.time().toEpochMilli());
                     outcomes.add(apply(database, header, operation, withoutSavepoint));
@@ -194,9 +194,9 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
                     outcomes.add(CommandCodec.encode(new Outcome.Refused(new Refusal.Moved())));
                 }
             }
-            OperationTable.pruneExpired(database, header.level, header.lastOperationMillis, operations.size());
+            OperationTable.pruneExpired(database, header.lastOperationMillis, operations.size());
             // A clock that is ahead must not end the history early.
-            long passed = header.level.isAtLeast(FormatLevel.V26) && !operations.isEmpty()
+            long passed = !header.replays(ReplayRule.PLAIN_HISTORY) && !operations.isEmpty()
                     ? operations.getLast().safeTime().toEpochMilli()
                     : header.lastOperationMillis;
             ContainerApplier.pruneOldRows(
@@ -222,7 +222,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
         file.markCommitted(position.index());
         for (Operation operation : operations) {
             if (operation.command() instanceof FileCommand.Handoff) {
-                handoff = HandoffState.load(database, header);
+                handoff = HandoffState.load(database);
             }
         }
         return done;

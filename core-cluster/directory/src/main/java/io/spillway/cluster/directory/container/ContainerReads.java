@@ -235,7 +235,6 @@ public interface ContainerReads extends HistoryReads {
 
     List<Intent> openIntents(Optional<IntentId> after, int limit);
 
-    /** Nodes of format 25 do not answer this query, so only a member of the bucket's group may make it. */
     DueIntents dueIntents(Optional<IntentId> after, int limit, Instant releasedBy);
 
     List<Candidate> candidates(Optional<ObjectKey> after, int limit);

@@ -17,7 +17,6 @@ import io.spillway.cluster.api.change.ChangeLog.Feed;
 import io.spillway.cluster.api.change.ChangeLog.Mark;
 import io.spillway.cluster.api.change.ChangeLog.Page;
 import io.spillway.cluster.api.event.NotificationRule;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.BatchReads;
@@ -114,8 +113,6 @@ import io.spillway.policy.fact.Folder;
 
 /** The reads of one file; valid only inside the read transaction that {@link ContainerFile#read} opened. */
 final class FileReads extends FileHistoryReads implements ContainerReads {
-    /** The allowance for a small bucket's metadata growth between two backups. */
-    private static final long BACKUP_GROWTH_BYTES = 16 << 20;
 
     private static final int ROWS_PER_TRANSACTION = 5000;
 
@@ -350,16 +347,10 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public long copyBytes() {
-        long file = this.file.queryFirst("""
+        return file.queryFirst("""
                 SELECT (page_count - freelist_count) * page_size
                   FROM pragma_page_count, pragma_freelist_count, pragma_page_size""", row -> row.number(1)).orElse(0L);
-        // The last upload may be compressed, an increment, or without bodies that the scratch file holds at first.
-        if (ContainerSchema.FORMAT.levelOf(this.file).isAtLeast(FormatLevel.V26)) {
-            return file;
-        }
-        // Backups omit the file's inline objects, so the last backup gives a better estimate.
-        return backups().stream().mapToLong(backup -> backup.object().length()).max().stream()
-                .map(last -> Math.min(file, last + last / 4 + BACKUP_GROWTH_BYTES)).findFirst().orElse(file);
+
     }
 
     @Override

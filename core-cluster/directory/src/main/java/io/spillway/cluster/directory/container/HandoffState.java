@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.UUID;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
@@ -36,7 +35,7 @@ public record HandoffState(long move, Step step) {
     /** Creates the empty file that holds a bucket's place in its destination. */
     public static void createPlaceholder(Path path, Handoff expect, LogPosition applied) {
         Database.create(path, ContainerSchema.FORMAT, file -> {
-            ContainerSchema.FORMAT.migrate(file, FormatLevel.V24);
+
             Header.insert(file, new FileCommand.CreateFile(expect.container(), AccountName.DEFAULT,
                     new ContainerName("incoming"), new ClusterId(new UUID(0, 0)), false, false), applied, 0);
             new HandoffState(expect.move(), Step.EXPECT).store(file);
@@ -59,11 +58,10 @@ public record HandoffState(long move, Step step) {
      * copy of the bucket.
      */
     public static void recover(Path path, long move) throws IOException {
-        try (Database file = Database.open(path, ContainerSchema.FORMAT)) {
-            Header header = Header.load(file);
-            Step step = load(file, header).step;
+        try (Database file = Database.openMigrated(path, ContainerSchema.FORMAT)) {
+            Step step = load(file).step;
             if (step == Step.FREEZE || step == Step.RESUME) {
-                clear(file, header);
+                clear(file);
                 new HandoffState(move, Step.RESUME).store(file);
                 return;
             }
@@ -74,22 +72,18 @@ public record HandoffState(long move, Step step) {
         Database.deleteWithCompanions(path);
     }
 
-    static HandoffState load(Database file, Header header) {
-        return !header.level.isAtLeast(FormatLevel.V24)
-                ? NEVER_MOVED
-                : file.queryFirst("SELECT move, step, crc FROM handoff", row -> {
-                    row.startChecksum();
-                    long move = row.number(1);
-                    String step = row.text(2);
-                    row.verifyChecksum("handoff", 3);
-                    return new HandoffState(move, Step.valueOf(step));
-                }).orElse(NEVER_MOVED);
+    static HandoffState load(Database file) {
+        return file.queryFirst("SELECT move, step, crc FROM handoff", row -> {
+            row.startChecksum();
+            long move = row.number(1);
+            String step = row.text(2);
+            row.verifyChecksum("handoff", 3);
+            return new HandoffState(move, Step.valueOf(step));
+        }).orElse(NEVER_MOVED);
     }
 
-    public static void clear(Database file, Header header) {
-        if (header.level.isAtLeast(FormatLevel.V24)) {
-            file.update("DELETE FROM handoff");
-        }
+    public static void clear(Database file) {
+        file.update("DELETE FROM handoff");
     }
 
     private void store(Database file) {

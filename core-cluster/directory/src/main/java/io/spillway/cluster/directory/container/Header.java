@@ -37,7 +37,9 @@ public final class Header {
     public final AccountName account;
     public final ContainerName name;
     /** The file's format level, which is stored in SQLite's user_version. */
-    public FormatLevel level = FormatLevel.BASE;
+    public FormatLevel level = FormatLevel.OLDEST_RUNNING;
+    /** The level of the operation that is being applied. It is not stored. */
+    FormatLevel entryLevel = FormatLevel.OLDEST_RUNNING;
     public LogPosition appliedPosition;
     /** The latest time of an operation, in milliseconds. */
     public long lastOperationMillis;
@@ -236,9 +238,14 @@ public final class Header {
         return new ContainerReads.Counted(account, usage(), lastChange, uploads(), appliedPosition.index());
     }
 
+    /** Returns whether the operation that is being applied is old enough for this rule. */
+    public boolean replays(ReplayRule rule) {
+        return rule.appliesAt(entryLevel);
+    }
+
     /** Uploads and parts are no changes of objects, but the account's quota counts them. */
     void noteUploads(Counts before) {
-        if ((openUploads != before.openUploads || partBytes != before.partBytes) && level.isAtLeast(FormatLevel.V24)) {
+        if (openUploads != before.openUploads || partBytes != before.partBytes) {
             lastCountedChange = Math.min(lastCountedChange, lastChange - 1);
         }
     }

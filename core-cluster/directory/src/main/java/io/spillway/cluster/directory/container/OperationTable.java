@@ -5,7 +5,6 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatTooNewException;
 import io.spillway.cluster.directory.Directory.OperationId;
 import io.spillway.cluster.directory.Outcome;
@@ -32,8 +31,6 @@ public final class OperationTable {
               crc INTEGER NOT NULL) STRICT, WITHOUT ROWID""";
     /** The retention is far longer than any proposal is retried. */
     private static final Duration RETENTION = Duration.ofHours(1);
-    /** All members must delete the same rows, so a file below level 24 keeps the retention of format 23. */
-    private static final Duration BASE_LEVEL_RETENTION = Duration.ofHours(24);
     /** Deleting this many rows delays other writes by a few milliseconds. */
     private static final int TRIM_BATCH_SIZE = 2_000;
     /** Each operation prunes more rows than it adds, so that the table shrinks after a burst. */
@@ -141,8 +138,8 @@ public final class OperationTable {
         file.updateChecked("INSERT INTO operation VALUES (?,?,?,?)", idBytes(id), now, outcome);
     }
 
-    public static void pruneExpired(Database file, FormatLevel level, long now, int added) {
-        pruneBefore(file, now - (level.isAtLeast(FormatLevel.V24) ? RETENTION : BASE_LEVEL_RETENTION).toMillis(),
+    public static void pruneExpired(Database file, long now, int added) {
+        pruneBefore(file, now - RETENTION.toMillis(),
                 PRUNED_PER_OPERATION * added);
     }
 

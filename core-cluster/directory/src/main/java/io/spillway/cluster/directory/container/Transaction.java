@@ -7,7 +7,6 @@ import java.util.function.Supplier;
 
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.Origin;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.command.Operation;
@@ -51,14 +50,9 @@ public record Transaction(Database file, Header header, long now, long safeTime,
         return new Transaction(file, header, now, safeTime, clock, origin, Optional.of(modified));
     }
 
-    /**
-    * Applies a command with multi-row statements. They change the order of the backup journal, so below level 26 each
-    * row is written by itself, as members of the previous release do.
-    */
+    /** Applies a command with multi-row statements. */
     Outcome inBatch(Supplier<Outcome> command) {
-        if (!header.level.isAtLeast(FormatLevel.V26)) {
-            return command.get();
-        }
+
         var holdings = new ReverseDirectoryTable.Pending();
         header.pendingHoldings = holdings;
         try {
@@ -87,9 +81,12 @@ public record Transaction(Database file, Header header, long now, long safeTime,
 
     /** The time of this operation in the history, whatever date its object has. */
     public long commitTime() {
-        return header.level.isAtLeast(FormatLevel.V26)
-                ? Operation.commitTime(now, safeTime, clock)
-                : date().toEpochMilli();
+        return replays(ReplayRule.PLAIN_HISTORY) ? date().toEpochMilli() : Operation.commitTime(now, safeTime, clock);
+    }
+
+    /** Returns whether this operation is old enough for the rule. */
+    public boolean replays(ReplayRule rule) {
+        return header.replays(rule);
     }
 
     /** Returns how far the time that has certainly passed is behind log time. */

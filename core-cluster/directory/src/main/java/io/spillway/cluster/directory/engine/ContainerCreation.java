@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.change.Origin;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.StoragePolicyName;
@@ -214,8 +213,7 @@ public final class ContainerCreation {
                         entry.state() == ContainerEntry.State.CREATING_LOCKING, following));
         if (made instanceof Outcome.Closed) {
             made = router.proposeHere(term, new HistoryCommand.ReopenFile(entry.ref(), following));
-        } else if (following && made instanceof Outcome.Refused(Refusal.NoSuchContainer _)
-                && router.level().isAtLeast(FormatLevel.V25)) {
+        } else if (following && made instanceof Outcome.Refused(Refusal.NoSuchContainer _)) {
             made = router.proposeHere(term, new HistoryCommand.RecreateFile(entry.ref(), entry.account(), entry.name(),
                     router.settings().site()));
         }

@@ -16,7 +16,6 @@ import io.spillway.cluster.api.account.AccountUsage;
 import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.ContainerCommand;
@@ -35,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies what buckets hold into directory.db, where quotas read it. From format level 25 on, both steps are
+ * Copies what buckets hold into directory.db, where quotas read it. Both steps are
  * conditional, so late commands of a deposed leader do no harm: a count is refused if another has arrived since it was
  * read, and a bucket stays uncounted if its file has changed since.
  */
@@ -48,8 +47,6 @@ final class DirectoryUsage {
     private final DirectoryRouter router;
     /** Buckets take turns, so that busy ones starve no others. */
     private Optional<ContainerRef> cursor = Optional.empty();
-    /** Buckets whose unconditional counts were proposed since leadership was last checked. */
-    private final Set<ContainerRef> publishedBuckets = new HashSet<>();
     private boolean uploadsCounted;
     private List<ContainerRef> bucketsWithUploads = List.of();
 
@@ -62,16 +59,8 @@ final class DirectoryUsage {
      * the newest count is recorded last.
      */
     synchronized int countNext(int limit) throws ObjectStoreException {
-        Map<Integer, Long> terms = router.hosted().ledTerms();
-        try {
-            return countPage(limit, terms.keySet());
-        } finally {
-            recountIfDeposed(terms);
-        }
-    }
-
-    private int countPage(int limit, Set<Integer> led) throws ObjectStoreException {
-        if (!uploadsCounted && countsUploads()) {
+        Set<Integer> led = router.hosted().ledTerms().keySet();
+        if (!uploadsCounted) {
             // An upgrade and a restore leave open uploads that were never counted.
             for (var page = router.index().withOpenUploads(Optional.empty(), limit); !page.isEmpty(); page = router
                     .index()
@@ -106,18 +95,14 @@ final class DirectoryUsage {
         bucketsWithUploads = router.index().withOpenUploads(Optional.empty(), limit);
         urgent.addAll(bucketsWithUploads);
         while (!page.isEmpty()) {
-            Map<Integer, Long> terms = router.hosted().ledTerms();
+            Set<Integer> led = router.hosted().ledTerms().keySet();
             List<ContainerRef> needed = page.stream().filter(bucket -> urgent.size() >= limit || urgent.contains(bucket)
                     || router.namespace().byRef(bucket).map(ContainerEntry::account).filter(isLimited).isPresent())
                     .toList();
-            try {
-                if (!needed.isEmpty() && page.size() == limit) {
-                    publishRecent();
-                }
-                int _ = countBuckets(needed, terms.keySet());
-            } finally {
-                recountIfDeposed(terms);
+            if (!needed.isEmpty() && page.size() == limit) {
+                publishRecent();
             }
+            int _ = countBuckets(needed, led);
             page = page.size() < limit ? List.of() : router.index().uncounted(Optional.of(page.getLast()), limit);
         }
     }
@@ -128,7 +113,7 @@ final class DirectoryUsage {
      */
     private void publishRecent() throws ObjectStoreException {
         for (var group : router.hosted().all().entrySet()) {
-            Optional<Long> seen = guardIndex();
+            long seen = guardIndex();
             if (group.getValue().leads() && isCurrent(group.getValue())) {
                 List<NamespaceCommand.Count> counts = group.getValue().applier().usage().removeOldest(RECENT_BATCH_SIZE)
                         .entrySet()
@@ -151,20 +136,16 @@ final class DirectoryUsage {
         }
     }
 
-    /** Returns the namespace index that guards a count, or empty below format level 25. Read it before the buckets. */
-    private Optional<Long> guardIndex() {
-        return router.level().isAtLeast(FormatLevel.V25)
-                ? Optional.of(router.namespace().appliedIndex())
-                : Optional.empty();
+    /** Returns the namespace index that guards a count. Read it before the buckets. */
+    private long guardIndex() {
+        return router.namespace().appliedIndex();
     }
 
     /** Returns false if another count came first. */
-    private boolean publishCounts(List<NamespaceCommand.Count> counts, Optional<Long> seen)
+    private boolean publishCounts(List<NamespaceCommand.Count> counts, long seen)
             throws ObjectStoreException {
-        if (seen.isEmpty()) {
-            counts.forEach(count -> publishedBuckets.add(count.container()));
-        }
-        Outcome outcome = router.propose(new NamespaceCommand.CountUsage(counts, seen));
+
+        Outcome outcome = router.propose(new NamespaceCommand.CountUsage(counts, Optional.of(seen)));
         if (outcome instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
             boolean _ = router.root().catchUp();
             return false;
@@ -180,26 +161,9 @@ final class DirectoryUsage {
         }
     }
 
-    /**
-     * A deposed leader's counts may have overwritten its successor's. An empty correction marks each bucket as
-     * uncounted.
-     */
-    private void recountIfDeposed(Map<Integer, Long> terms) {
-        if (!publishedBuckets.isEmpty() && !router.hosted().ledTerms().entrySet().containsAll(terms.entrySet())) {
-            proposeAll(
-                    publishedBuckets.stream().map(bucket -> new UpkeepCommand.CorrectUsage(bucket, Usage.NONE))
-                            .toList());
-        }
-        publishedBuckets.clear();
-    }
-
-    private NamespaceCommand.Count countOf(ContainerRef bucket, ContainerReads.Counted now) {
+    private static NamespaceCommand.Count countOf(ContainerRef bucket, ContainerReads.Counted now) {
         return new NamespaceCommand.Count(bucket, now.account(), now.usage(),
-                Optional.of(now.uploads()).filter(_ -> countsUploads()));
-    }
-
-    private boolean countsUploads() {
-        return router.level().isAtLeast(FormatLevel.V24);
+                Optional.of(now.uploads()));
     }
 
     /** Skips the buckets of groups that this node does not lead: its counts could overwrite their leader's. */
@@ -207,7 +171,7 @@ final class DirectoryUsage {
         if (buckets.isEmpty()) {
             return 0;
         }
-        Optional<Long> seen = guardIndex();
+        long seen = guardIndex();
         List<NamespaceCommand.Count> counts = new ArrayList<>();
         List<UpkeepCommand.NoteCount> notes = new ArrayList<>();
         for (ContainerRef bucket : buckets) {
@@ -218,7 +182,7 @@ final class DirectoryUsage {
                 ContainerReads.Counted now = router.read(bucket, ContainerReads::counted);
                 counts.add(countOf(bucket, now));
                 notes.add(new UpkeepCommand.NoteCount(bucket, now.position(), counts.getLast().uploads(),
-                        seen.map(_ -> new UpkeepCommand.NoteCount.Read(now.applied(), now.usage()))));
+                        Optional.of(new UpkeepCommand.NoteCount.Read(now.applied(), now.usage()))));
             } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
                 LOG.debug("Bucket {} is counted in a later pass", bucket, e);
             }
@@ -233,11 +197,7 @@ final class DirectoryUsage {
     Map<Limit, Long> usageByLimit(AccountName account) {
         NamespaceFile namespace = router.namespace();
         AccountUsage usage = namespace.usage(account).orElse(new AccountUsage(account, 0, Usage.NONE));
-        // Below level 24 there is one group, and only its work index knows the uploads.
-        OpenUploads uploads = countsUploads()
-                ? namespace.openUploads(account)
-                : router.soleGroup().orElseThrow().files().index()
-                        .openUploads(namespace.containersOf(account).stream().map(entry -> entry.ref()).toList());
+        OpenUploads uploads = namespace.openUploads(account);
         return Map.of(Limit.BUCKETS, usage.containers(), Limit.OBJECTS, usage.objects(), Limit.BYTES,
                 usage.bytes() + uploads.bytes(), Limit.UPLOADS, uploads.count());
     }

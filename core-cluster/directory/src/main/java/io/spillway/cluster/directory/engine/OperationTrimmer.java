@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.UpkeepCommand;
@@ -21,7 +20,7 @@ final class OperationTrimmer {
 
     static void run(DirectoryRouter router, Instant now) {
         List<ContainerRef> page = router.activeRefs(Optional.empty(), PAGE_SIZE);
-        while (!page.isEmpty() && router.level().isAtLeast(FormatLevel.V24)) {
+        while (!page.isEmpty()) {
             page.forEach(container -> trim(router, container, now));
             page = router.activeRefs(Optional.of(page.getLast()), PAGE_SIZE);
         }

@@ -11,7 +11,6 @@ import java.util.OptionalLong;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.directory.OpenUploads;
 import io.spillway.cluster.directory.container.ContainerWork;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -173,15 +172,6 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
     @Override
     public List<ContainerRef> withOpenUploads(Optional<ContainerRef> after, int limit) {
         return listContainersWhere("open_uploads > 0", after, limit);
-    }
-
-    /** The uploads that are open in these containers. */
-    public OpenUploads openUploads(List<ContainerRef> containers) {
-        return file.read(database -> containers.stream()
-                .flatMap(ref -> database.queryFirst("SELECT open_uploads, part_bytes FROM work WHERE ref=?",
-                        row -> new OpenUploads(row.number(1), row.number(2)), ref.value()).stream())
-                .reduce(new OpenUploads(0, 0),
-                        (one, other) -> new OpenUploads(one.count() + other.count(), one.bytes() + other.bytes())));
     }
 
     @Override

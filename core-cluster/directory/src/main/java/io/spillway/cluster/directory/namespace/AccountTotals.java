@@ -4,14 +4,12 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.account.AccountUsage;
 import io.spillway.cluster.api.account.Usage;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.directory.OpenUploads;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**
- * Each account's sums over its buckets, kept by triggers, so that quotas cost the same for any number of buckets. From
- * format level 24 on.
+ * Each account's sums over its buckets, kept by triggers, so that quotas cost the same for any number of buckets.
  */
 final class AccountTotals {
     private static final String COUNT_BUCKET_SQL = """
@@ -51,15 +49,9 @@ final class AccountTotals {
                 """.formatted(table, template.formatted("+", "new", ""), template.formatted("-", "old", ""));
     }
 
-    static boolean tableExists(Database file) {
-        return NamespaceSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24);
-    }
-
-    /** Counts the account's buckets that reserve a name. It works at any format level. */
+    /** Counts the account's buckets that reserve a name.  */
     static long countBuckets(Database file, AccountName account) {
-        return file.queryFirst(tableExists(file)
-                ? "SELECT named FROM account_total WHERE account=?"
-                : "SELECT count(*) FROM meta1 WHERE account=? AND state<>'DRAINING'", row -> row.number(1),
+        return file.queryFirst("SELECT named FROM account_total WHERE account=?", row -> row.number(1),
                 account.value())
                 .orElse(0L);
     }

@@ -267,8 +267,7 @@ final class NamespaceCommands {
     }
 
     private static Outcome storeUsage(Database file, List<Count> counts, Optional<Long> seen) {
-        boolean ordered = NamespaceSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V25);
-        if (ordered && seen.isPresent()
+        if (seen.isPresent()
                 && counts.stream()
                         .anyMatch(count -> file.queryFirst("SELECT 1 FROM usage WHERE ref=? AND counted_after>=?",
                                 row -> row.number(1), count.container().value(), seen.get()).isPresent())) {
@@ -279,10 +278,8 @@ final class NamespaceCommands {
             if (NamespaceRows.byRef(file, count.container()).filter(entry -> entry.state() != State.DRAINING)
                     .isPresent()) {
                 NamespaceRows.storeUsage(file, count);
-                if (ordered) {
-                    file.update("UPDATE usage SET counted_after=(SELECT applied_index FROM namespace) WHERE ref=?",
-                            count.container().value());
-                }
+                file.update("UPDATE usage SET counted_after=(SELECT applied_index FROM namespace) WHERE ref=?",
+                        count.container().value());
             }
         }
         return new Outcome.Done();

@@ -221,7 +221,7 @@ public final class NamespaceFile implements AutoCloseable {
                     }, () -> {}));
             now = time;
         }
-        OperationTable.pruneExpired(database, NamespaceSchema.FORMAT.levelOf(database), now, operations.size());
+        OperationTable.pruneExpired(database, now, operations.size());
         database.update("UPDATE namespace SET applied_term=?, applied_index=?, log_time=?", position.term(),
                 position.index(), now);
         return outcomes;
@@ -305,10 +305,10 @@ public final class NamespaceFile implements AutoCloseable {
     }
 
     public Optional<AccountUsage> usage(AccountName account) {
-        return read(database -> NamespaceRows.usage(database, account));
+        return read(database -> AccountTotals.usage(database, account));
     }
 
-    /** Returns an account's open uploads as last counted. It needs format level 24. */
+    /** Returns an account's open uploads as last counted.  */
     public OpenUploads openUploads(AccountName account) {
         return read(database -> AccountTotals.openUploads(database, account));
     }

@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.function.Consumer;
 
 import io.spillway.cluster.api.account.AccessKeyRegister.KeyEntry;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.registry.PolicyRecords;
@@ -25,9 +24,9 @@ public final class NamespaceImport {
     }
 
     /** Creates the file atomically, for a new log, without the usage of containers. */
-    public static void create(Path path, FormatLevel level, Consumer<NamespaceImport> content) {
+    public static void create(Path path, Consumer<NamespaceImport> content) {
         Database.create(path, NamespaceSchema.FORMAT, file -> {
-            NamespaceSchema.FORMAT.migrate(file, level);
+
             content.accept(new NamespaceImport(file));
         });
     }

@@ -68,7 +68,7 @@ public final class NamespaceRestore implements AutoCloseable {
         if (!Files.exists(path)) {
             Database.create(path, NamespaceSchema.FORMAT, _ -> {});
         }
-        return new NamespaceRestore(Database.open(path, NamespaceSchema.FORMAT));
+        return new NamespaceRestore(Database.openMigrated(path, NamespaceSchema.FORMAT));
     }
 
     /** Raises the level to that of a container's file, whose backup may be newer than the namespace's. */

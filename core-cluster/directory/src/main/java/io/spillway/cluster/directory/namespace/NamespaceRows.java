@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 import io.spillway.cluster.api.account.AccessKeyRegister.KeyEntry;
-import io.spillway.cluster.api.account.AccountUsage;
 import io.spillway.cluster.api.account.BucketUsage;
 import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.account.Usage;
@@ -120,23 +119,6 @@ final class NamespaceRows {
                 NamespaceRows::readEntry,
                 after,
                 limit);
-    }
-
-    static Optional<AccountUsage> usage(Database file, AccountName account) {
-        if (AccountTotals.tableExists(file)) {
-            return AccountTotals.usage(file, account);
-        }
-        return file.queryFirst(
-                """
-                        SELECT (SELECT count(*) FROM meta1 WHERE account=?1 AND state IN ('ACTIVE','CLOSING')),
-                          (SELECT total(objects) FROM usage WHERE account=?1), (SELECT total(bytes) FROM usage WHERE \
-                        account=?1),
-                          (SELECT total(former) FROM usage WHERE account=?1),
-                          (SELECT total(former_bytes) FROM usage WHERE account=?1)
-                        FROM account WHERE name=?1""",
-                row -> new AccountUsage(account, row.number(1),
-                        new Usage(row.number(2), row.number(3), row.number(4), row.number(5))),
-                account.value());
     }
 
     /** Returns each bucket's usage, ordered by account and name. */

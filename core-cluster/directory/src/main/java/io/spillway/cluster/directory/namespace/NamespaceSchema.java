@@ -9,13 +9,13 @@ import io.spillway.cluster.directory.sqlite.FileFormat;
 /**
  * The tables of {@code directory.db}. Its version is the appliance's format level, so every level has a migration here.
  */
-final class NamespaceSchema {
+public final class NamespaceSchema {
     /** The SQLite application ID is "SpDi" in ASCII. */
     private static final int APPLICATION_ID = 0x53704469;
 
     private static final int VERSION = 10;
 
-    static final FileFormat FORMAT = new FileFormat("directory file", APPLICATION_ID, VERSION, List.of("""
+    public static final FileFormat FORMAT = new FileFormat("directory file", APPLICATION_ID, VERSION, List.of("""
             CREATE TABLE namespace (
               id INTEGER PRIMARY KEY CHECK (id = 1), applied_term INTEGER NOT NULL, applied_index INTEGER NOT NULL,
               log_time INTEGER NOT NULL, term INTEGER NOT NULL) STRICT""", """

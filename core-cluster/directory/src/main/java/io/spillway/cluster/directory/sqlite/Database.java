@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatTooNewException;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.ProgressHandler;
@@ -85,6 +86,7 @@ public final class Database implements AutoCloseable {
                 format.schema().forEach(made::execute);
                 made.execute("PRAGMA application_id=" + format.applicationId());
                 made.execute("PRAGMA user_version=" + format.base());
+                format.migrate(made, FormatLevel.OLDEST_RUNNING);
                 fill.fill(made);
                 made.execute("COMMIT");
             }
@@ -103,6 +105,18 @@ public final class Database implements AutoCloseable {
      */
     public static Database open(Path file, FileFormat format) {
         return openChecked(file, format, false);
+    }
+
+    /** Opens a file like {@link #open}, and migrates it if an earlier release has left it below the oldest running level. */
+    public static Database openMigrated(Path file, FileFormat format) {
+        Database database = open(file, format);
+        try {
+            format.migrateToOldestRunning(database);
+            return database;
+        } catch (RuntimeException e) {
+            database.close();
+            throw e;
+        }
     }
 
     /** Opens a file for reading. */

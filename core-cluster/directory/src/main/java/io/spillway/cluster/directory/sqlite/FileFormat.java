@@ -37,6 +37,16 @@ public record FileFormat(String kind, int applicationId, int base, List<String> 
         return done == 0 ? FormatLevel.BASE : migrations.get(done - 1).level();
     }
 
+    /** Migrates a file of an earlier release to the oldest schema that other code reads. The migration is atomic. */
+    public void migrateToOldestRunning(Database file) {
+        if (!migrations.isEmpty() && !levelOf(file).isAtLeast(FormatLevel.OLDEST_RUNNING)) {
+            boolean _ = file.inTransaction(() -> {
+                migrate(file, FormatLevel.OLDEST_RUNNING);
+                return true;
+            });
+        }
+    }
+
     /** Migrates the file up to a level. It runs in the caller's transaction, so it is atomic. */
     public void migrate(Database file, FormatLevel level) {
         for (int next = file.version() - base; next < migrations.size()

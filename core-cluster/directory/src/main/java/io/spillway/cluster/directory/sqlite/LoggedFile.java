@@ -64,7 +64,7 @@ public final class LoggedFile implements AutoCloseable {
     }
 
     public static LoggedFile open(Path path, FileFormat format) {
-        Database writer = Database.open(path, format);
+        Database writer = Database.openMigrated(path, format);
         // Otherwise SQLite spills the undo journal of a large command to a temporary file.
         writer.execute("PRAGMA temp_store=MEMORY");
         return new LoggedFile(path, format, writer);

@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.command;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -293,8 +294,8 @@ class CommandCodecTest {
                 + "6474696d654c000000006b014170075bcd1567636f6d6d616e64bf61406a636c6f73652d66696c6569636f6e7461696e65725820"
                 + "ab".repeat(32) + "ffff");
         assertThat(CommandCodec.encode(operation)).asHexString()
-                .isEqualTo(HexFormat.of().withUpperCase().formatHex(stored));
-        assertThat(CommandCodec.decodeOperation(stored)).isEqualTo(operation);
+                .isEqualTo("7F1A" + HexFormat.of().withUpperCase().formatHex(stored));
+        assertThat(CommandCodec.decodeOperation(stored)).isEqualTo(operation.withLevel(FormatLevel.BASE));
     }
 
     /** A member that replays must write the same bytes, whatever order its own maps have. */
@@ -307,8 +308,8 @@ class CommandCodecTest {
                 + "6773bf666275636b6574616268656e64706f696e74616566726567696f6e6172ff6b63726564656e7469616c73bf6961"
                 + "63636573734b6579420102697365637265744b65794103ffffffff");
         assertThat(CommandCodec.encode(operation)).asHexString()
-                .isEqualTo(HexFormat.of().withUpperCase().formatHex(stored));
-        assertThat(CommandCodec.decodeOperation(stored)).isEqualTo(operation);
+                .isEqualTo("7F1A" + HexFormat.of().withUpperCase().formatHex(stored));
+        assertThat(CommandCodec.decodeOperation(stored)).isEqualTo(operation.withLevel(FormatLevel.BASE));
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -129,7 +130,7 @@ class BatchCommandsTest {
         var pack = bucket.pack(bucket.objects("a", 3), "second",
                 new WriteCondition.IfVersion(old.getFirst().version()));
 
-        assertThat(pack.minimumLevel()).isEqualTo(FormatLevel.V27);
+        assertThat(pack.requiredFeature()).contains(FormatFeature.PACKED_REPLACEMENTS);
         assertThat(((Outcome.Each) bucket.apply(pack)).outcomes()).hasExactlyElementsOfTypes(Outcome.Written.class,
                 Outcome.Refused.class, Outcome.Refused.class);
         assertThat(texts(bucket, "SELECT versions||' '||live||' '||filled FROM pack ORDER BY id"))
@@ -157,7 +158,8 @@ class BatchCommandsTest {
     @EnumSource(Versioning.class)
     @SuppressWarnings("DistinctVarargsChecker") // Each object is planned twice on purpose.
     void batchesWriteTheSameRowsAsSingleStatements(Versioning versioning) {
-        try (var single = new BatchedBucket(folder.resolve("single.db"), FormatLevel.V25)) {
+        try (var single = new BatchedBucket(folder.resolve("single.db"), FormatLevel.V26)) {
+            single.batchesImports = false;
             for (BatchedBucket each : List.of(single, bucket)) {
                 if (versioning != Versioning.OFF) {
                     each.apply(new FileCommand.SetVersioning(REF, versioning));
@@ -185,13 +187,13 @@ class BatchCommandsTest {
 
     @Test
     void theTotalsEqualTheRowsAlthoughTheyChangeDuringTheFill() {
-        try (var old = new BatchedBucket(folder.resolve("old.db"), FormatLevel.V25)) {
+        try (var old = new BatchedBucket(folder.resolve("old.db"), FormatLevel.V26)) {
             List<CommitObject> first = old.tiered("first", 4);
             List<CommitObject> singles = old.objects("single", 520);
             old.importAll(singles);
             old.plan(singles, TIER).forEach(intent -> old.commit(List.of(intent), intent.value()));
             List<CommitObject> last = old.tiered("last", 4);
-            old.level = FormatLevel.V26;
+            old.reopenFrom(FormatLevel.V25);
 
             for (int page = 0; page < 3; page++) {
                 assertThat(old.file.read(ContainerReads::tierTotals).isPresent()).isEqualTo(page == 2);
@@ -212,6 +214,22 @@ class BatchCommandsTest {
             assertThat(totals.packs()).map(sum -> sum.versions() + " " + sum.liveBytes() + " " + sum.deadBytes())
                     .isEqualTo(texts(old, "SELECT sum(versions)||' '||sum((versions>0)*(1-filled+live))||' '||"
                             + "sum(filled-live) FROM pack"));
+        }
+    }
+
+    @Test
+    void aJournalThatAnOldEntryStartsContinuesNoBackup() {
+        try (var replayed = new BatchedBucket(folder.resolve("replayed.db"), FormatLevel.V25)) {
+            assertThat(BackupIncrement.isTracked(replayed.file)).isFalse();
+            long oldBackup = replayed.time.toEpochMilli();
+            replayed.level = FormatLevel.V26;
+            replayed.time = replayed.time.plusSeconds(1);
+
+            replayed.apply(new UpkeepCommand.StartJournal(REF));
+
+            assertThat(BackupIncrement.isTracked(replayed.file)).isTrue();
+            assertThat(BackupIncrement.write(replayed.file, oldBackup, folder.resolve("increment.db"), Long.MAX_VALUE,
+                    new InlineObjects.None())).isFalse();
         }
     }
 

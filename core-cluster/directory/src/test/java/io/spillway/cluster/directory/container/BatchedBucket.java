@@ -55,7 +55,10 @@ final class BatchedBucket implements AutoCloseable {
     static final int SIZE = 100;
     private static final Evidence EVIDENCE = new Evidence("sha256", "aa", NOW);
 
-    final ContainerFile file;
+    private final Path path;
+    ContainerFile file;
+    /** Whether imports are one command, with multi-row statements. */
+    boolean batchesImports = true;
     private final Random random = new Random(1);
     final Writes writes = new Writes(random);
     FormatLevel level;
@@ -63,11 +66,19 @@ final class BatchedBucket implements AutoCloseable {
     Instant time = NOW;
 
     BatchedBucket(Path path, FormatLevel level) {
+        this.path = path;
         this.level = level;
         ContainerFile.create(path, new FileCommand.CreateFile(REF, AccountName.DEFAULT, new ContainerName("bucket"),
                 new ClusterId(new UUID(0, 0)), false, false), LogPosition.START, 0);
         file = ContainerFile.open(path, REF);
         apply(new UpkeepCommand.StartJournal(REF));
+    }
+
+    /** Takes the tables of later levels out of the file, and has it migrated again. */
+    void reopenFrom(FormatLevel old) {
+        file.close();
+        OldSchema.downgrade(path, ContainerSchema.FORMAT, old);
+        file = ContainerFile.open(path, REF);
     }
 
     Outcome apply(ContainerCommand command) {
@@ -86,7 +97,7 @@ final class BatchedBucket implements AutoCloseable {
     List<Outcome> importAll(List<CommitObject> objects) {
         var imports = objects.stream()
                 .map(object -> new ObjectCommand.ImportObject(object, Instant.EPOCH, Optional.of(NOW))).toList();
-        return level.isAtLeast(FormatLevel.V26)
+        return batchesImports
                 ? ((Outcome.Each) apply(new ObjectCommand.ImportObjects(REF, imports))).outcomes()
                 : imports.stream().map(this::apply).toList();
     }

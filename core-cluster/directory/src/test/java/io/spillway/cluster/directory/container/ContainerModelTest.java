@@ -123,9 +123,10 @@ class ContainerModelTest {
         Path copy = folder.resolve("copy.db");
         file.copyTo(copy, Long.MAX_VALUE, new InlineObjects.None());
         file.close();
-        assertThat(dump(copy)).as("seed %d: a copy holds all rows but answers, and no inline bytes", seed)
+        assertThat(dump(copy).stream().filter(row -> !row.startsWith("fill: ")).toList())
+                .as("seed %d: a copy holds all rows but answers and the reverse directory, and no inline bytes", seed)
                 .isEqualTo(dump(path, "zeroblob(0)").stream()
-                        .filter(row -> !row.startsWith("operation: ")).toList());
+                        .filter(row -> !row.matches("(?s)(operation|holding|held): .*")).toList());
         List<String> straight = dump(path);
         Path start = Files.copy(older, folder.resolve("start.db"));
 
@@ -146,8 +147,7 @@ class ContainerModelTest {
         Entry first = log.get(ENTRIES / 2);
         log.subList(0, ENTRIES / 2).forEach(applyTo(file));
         file.apply(first.position, Stream.concat(first.operations.stream(), Stream.of(new Operation(
-                new OperationId("f".repeat(32)), Instant.EPOCH, new UpkeepCommand.StartJournal(REF))
-                .withLevel(FormatLevel.V24))).toList());
+                new OperationId("f".repeat(32)), Instant.EPOCH, new UpkeepCommand.StartJournal(REF)))).toList());
         file.copyTo(merged, Long.MAX_VALUE, new InlineObjects.None());
         for (int from = ENTRIES / 2; from < ENTRIES; from += ENTRIES / 4) {
             log.subList(from, Math.min(ENTRIES, from + ENTRIES / 4)).forEach(applyTo(file));
@@ -160,14 +160,15 @@ class ContainerModelTest {
             BackupIncrement.apply(merged, next);
         }
         file.copyTo(next, Long.MAX_VALUE, new InlineObjects.None());
-        assertLevel25StartsAnotherChain(file, log.getLast().position, BackupIncrement.markOf(merged));
+        assertAMigrationStartsAnotherChain(file, log.getLast().position, BackupIncrement.markOf(merged));
         assertUnusedJournalStops(file, log.getLast().position, BackupIncrement.markOf(merged));
         file.close();
         assertThat(dump(merged)).isEqualTo(dump(next));
     }
 
-    /** An increment on a backup of level 24 would lack the tables of level 25. */
-    private void assertLevel25StartsAnotherChain(ContainerFile earlier, LogPosition last, long mark) throws Exception {
+    /** An increment on a backup of level 26 would lack the tables of level 27. */
+    private void assertAMigrationStartsAnotherChain(ContainerFile earlier, LogPosition last, long mark)
+            throws Exception {
         Path replica = folder.resolve("raised.db");
         Path merged = folder.resolve("raised-merged.db");
         Path next = folder.resolve("raised-next.db");
@@ -180,7 +181,7 @@ class ContainerModelTest {
         for (int i = 0; i < commands.size(); i++) {
             file.apply(new LogPosition(last.term(), last.index() + 1 + i), List.of(new Operation(
                     new OperationId("d".repeat(31) + i), Instant.ofEpochMilli(mark).plusSeconds(1 + i), commands.get(i))
-                    .withLevel(FormatLevel.V25)));
+                    .withLevel(FormatLevel.V27)));
             assertThat(BackupIncrement.write(file, mark, next, Long.MAX_VALUE, new InlineObjects.None())).isFalse();
             if (i == 1) {
                 file.copyTo(merged, Long.MAX_VALUE, new InlineObjects.None());
@@ -200,8 +201,7 @@ class ContainerModelTest {
         for (int i = 1; i <= 2; i++) {
             file.apply(new LogPosition(last.term(), last.index() + i),
                     List.of(new Operation(new OperationId("e".repeat(31) + i),
-                            Instant.ofEpochMilli(mark).plusSeconds(i), new UpkeepCommand.StartJournal(REF))
-                            .withLevel(FormatLevel.V24)));
+                            Instant.ofEpochMilli(mark).plusSeconds(i), new UpkeepCommand.StartJournal(REF))));
             assertThat(BackupIncrement.isTracked(file)).as("stopped, then started again").isEqualTo(i == 2);
         }
         assertThat(

@@ -48,19 +48,19 @@ class OperationTableTest {
     private int entries;
 
     @Test
-    void answersAreForgottenAfterADayAFewWithEachEntry() {
+    void answersAreForgottenAfterAnHourAFewWithEachEntry() {
         Path path = folder.resolve("container.db");
         ContainerFile.create(path, new CreateFile(REF, new AccountName("default"), new ContainerName("bucket"),
                 new ClusterId(new UUID(0, 1))), new LogPosition(1, 0), START.toEpochMilli());
         try (ContainerFile file = ContainerFile.open(path, REF)) {
             apply(file, START, 10);
-            apply(file, START.plus(Duration.ofHours(24)), 1);
+            apply(file, START.plus(Duration.ofHours(1)), 1);
             assertThat(answersIn(path)).isEqualTo(11);
-            apply(file, START.plus(Duration.ofHours(25)), 1);
+            apply(file, START.plus(Duration.ofHours(2)), 1);
             assertThat(answersIn(path)).isEqualTo(8);
-            apply(file, START.plus(Duration.ofHours(25)), 2);
-            apply(file, START.plus(Duration.ofHours(25)), 2);
-            assertThat(answersIn(path)).as("those of the last day").isEqualTo(6);
+            apply(file, START.plus(Duration.ofHours(2)), 2);
+            apply(file, START.plus(Duration.ofHours(2)), 2);
+            assertThat(answersIn(path)).as("those of the last hour").isEqualTo(6);
         }
     }
 

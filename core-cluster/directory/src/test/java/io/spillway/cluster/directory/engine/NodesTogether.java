@@ -29,15 +29,12 @@ import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.directory.engine.placement.GroupBalancer;
 import io.spillway.cluster.directory.engine.placement.NodeAdmission;
-import io.spillway.cluster.directory.engine.recovery.DirectoryService;
-import io.spillway.cluster.directory.engine.recovery.OtherMembers;
 import io.spillway.cluster.directory.raft.ReplicatedLogSettings;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.directory.topology.GroupPlanner;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.NodeCall;
 import io.spillway.cluster.link.NodeCertificates;
-import io.spillway.cluster.link.NodeClient;
 import io.spillway.cluster.link.NodeServer;
 import io.spillway.cluster.link.RefusedCall;
 
@@ -163,13 +160,9 @@ final class NodesTogether implements AutoCloseable {
             }
         }
 
-        /** What it gets when it copies the others' directory. */
-        byte[] copyOfOthers() throws IOException {
-            try (OtherMembers others = new OtherMembers(member);
-                    NodeClient.StreamedResponse copy = others.askLeader(opened(), DirectoryService.COPY_PATH,
-                            PATIENCE)) {
-                return copy.body().readAllBytes();
-            }
+        /** Replaces its closed directory with a copy of the others'. */
+        void copyOthers() throws IOException {
+            NodeAdmission.copyMetadata(path, member, opened());
         }
 
         /** Joins as {@code name}, with nothing of its own. */

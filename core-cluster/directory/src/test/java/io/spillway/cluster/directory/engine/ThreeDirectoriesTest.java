@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import java.io.ByteArrayInputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -34,7 +32,6 @@ import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.engine.NodesTogether.Node;
 import io.spillway.cluster.directory.engine.recovery.DirectoryCopy;
-import io.spillway.cluster.directory.engine.recovery.Format23Copy;
 import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import org.junit.jupiter.api.AfterEach;
@@ -314,28 +311,24 @@ class ThreeDirectoriesTest {
 
     /** When a member was killed that replaced its files by those of another one. */
     private enum Killed {
-        HALF_WAY, AT_THE_LAST_BYTE, BEFORE_THE_RENAMES, BETWEEN_THE_RENAMES, AFTER_THE_RENAMES;
+        HALF_WAY, BEFORE_THE_RENAMES, BETWEEN_THE_RENAMES, AFTER_THE_RENAMES;
 
         boolean hadReceivedAll() {
             return compareTo(BEFORE_THE_RENAMES) >= 0;
         }
 
         /** Leaves a closed member's disk as the kill did. */
-        void leave(byte[] copy, Path live) throws IOException {
-            int received = switch (this) {
-                case HALF_WAY -> copy.length / 2;
-                case AT_THE_LAST_BYTE -> copy.length - 1;
-                case BEFORE_THE_RENAMES, BETWEEN_THE_RENAMES, AFTER_THE_RENAMES -> copy.length;
-            };
+        void leave(Node away) throws IOException {
+            Path live = away.path();
             Path fresh = live.resolveSibling(live.getFileName() + "-copy");
             Path former = live.resolveSibling(live.getFileName() + "-former");
             Path kept = live.resolveSibling("kept");
             copyTree(live, kept);
-            try {
-                Format23Copy.receive(new ByteArrayInputStream(copy, 0, received), live);
-                assertThat(this).matches(Killed::hadReceivedAll);
-            } catch (EOFException _) {
-                assertThat(fresh).exists();
+            away.copyOthers();
+            if (this == HALF_WAY) {
+                Files.delete(live.resolve("directory.db"));
+                Files.move(live, fresh);
+                Files.move(kept, live);
                 return;
             }
             Files.createFile(live.resolve(MARK));
@@ -367,7 +360,7 @@ class ThreeDirectoriesTest {
         ContainerRef bucket = bucket(a, "killed");
         List<String> written = new ArrayList<>();
         Node away = leaveBehind(bucket, written);
-        killed.leave(away.copyOfOthers(), away.path());
+        killed.leave(away);
         // It missed this too.
         assertThat(nodes.leader().engine().propose(new Writes(new Random(2)).inline(bucket, "later", 100)))
                 .isInstanceOf(Outcome.Written.class);

@@ -23,15 +23,20 @@ import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.ContainerDocuments;
 import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.ObjectCommand.CommitObject;
 import io.spillway.cluster.directory.ObjectHead;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.OldSchema;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.DirectorySettings;
+import io.spillway.cluster.directory.engine.recovery.DirectoryMigration;
 import io.spillway.cluster.directory.namespace.NamespaceRestore;
+import io.spillway.cluster.directory.namespace.NamespaceSchema;
 import io.spillway.policy.fact.Facts.ElapsedFact;
 import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.predicate.Relation;
@@ -39,17 +44,18 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** A directory of level 23 under this release: before, while and after its level is raised. */
+/** A directory of the previous release before and after its level is raised, and the migration of older ones. */
 class FormatLevelsTest extends RebuildScenario {
     private final Instant tenYearsAgo = Instant.now().minus(Duration.ofDays(3650));
     private ContainerRef bucket;
 
     @BeforeEach
-    void openAtLevel23() throws IOException {
+    void openAtLevel26() throws IOException {
         directory.close();
         Files.createDirectories(folder.resolve("old"));
         try (NamespaceRestore empty = NamespaceRestore.open(folder.resolve("old/directory.db"))) {
@@ -60,7 +66,56 @@ class FormatLevelsTest extends RebuildScenario {
     }
 
     private void raise() {
-        assertThat(directory.propose(new NamespaceCommand.RaiseLevel(24))).isInstanceOf(Outcome.Done.class);
+        assertThat(directory.propose(new NamespaceCommand.RaiseLevel(27))).isInstanceOf(Outcome.Done.class);
+    }
+
+    /** Leaves the closed directory with the schemas of an old release. */
+    private void closeAt(FormatLevel level) throws IOException {
+        directory.close();
+        OldSchema.downgrade(folder.resolve("old/directory.db"), NamespaceSchema.FORMAT, level);
+        OldSchema.downgrade(bucketFile("old"), ContainerSchema.FORMAT, level);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"V23", "V24", "V25"})
+    void anOldDirectoryIsMigratedWholeBeforeItOpens(FormatLevel level) throws Exception {
+        put(bucket, "a");
+        closeAt(level);
+
+        for (int run = 0; run < 2; run++) {
+            new DirectoryMigration(folder.resolve("old")).run();
+            assertThat(sql(folder.resolve("old/directory.db"), "PRAGMA user_version")).isEqualTo(13);
+            assertThat(sql(bucketFile("old"), "PRAGMA user_version")).isEqualTo(24);
+        }
+
+        directory = open("old");
+        assertThat(directory.levels().current()).isEqualTo(FormatLevel.V26);
+        assertThat(current(bucket, "a")).isPresent();
+    }
+
+    /** Release 26 migrates a bucket only at its next write. */
+    @Test
+    void anIdleBucketOfAnOldSchemaIsMigratedByItsFirstRead() throws Exception {
+        put(bucket, "a");
+        directory.close();
+        OldSchema.downgrade(bucketFile("old"), ContainerSchema.FORMAT, FormatLevel.V23);
+        directory = open("old");
+
+        assertThat(directory.documents().documents(bucket)).isEmpty();
+
+        assertThat(sql(bucketFile("old"), "PRAGMA user_version")).isEqualTo(24);
+    }
+
+    @Test
+    void aDamagedBucketDoesNotStopTheMigration() throws Exception {
+        put(bucket, "a");
+        closeAt(FormatLevel.V24);
+        Files.writeString(bucketFile("old").resolveSibling("0".repeat(bucket.value().length()) + ".db"), "torn");
+
+        new DirectoryMigration(folder.resolve("old")).run();
+
+        assertThat(sql(bucketFile("old"), "PRAGMA user_version")).isEqualTo(24);
+        directory = open("old");
     }
 
     private Path bucketFile(String directoryName) {
@@ -85,19 +140,19 @@ class FormatLevelsTest extends RebuildScenario {
     @Test
     void filesAndBackupsKeepTheOldFormatUntilTheLevelIsRaised() throws Exception {
         put(bucket, "a");
-        assertThatThrownBy(() -> directory.documents().setDocument(bucket, "cors", Optional.of("<x/>")))
+        assertThatThrownBy(
+                () -> directory.propose(new TieringCommand.UpdateLedger(bucket, List.of())).applied())
                 .isInstanceOf(ObjectStoreException.UpgradeUnfinished.class)
                 .hasMessageContaining("spillway cluster upgrade finish");
-        assertThat(directory.documents().documents(bucket)).isEmpty();
-        assertThat(sql(bucketFile("old"), "PRAGMA user_version")).isEqualTo(21);
-        assertThat(sql(copyOf(bucket).file(), "PRAGMA user_version")).isEqualTo(21);
-        assertThat(sql(namespace(), "PRAGMA user_version")).isEqualTo(10);
+        assertThat(sql(bucketFile("old"), "PRAGMA user_version")).isEqualTo(24);
+        assertThat(sql(copyOf(bucket).file(), "PRAGMA user_version")).isEqualTo(24);
+        assertThat(sql(namespace(), "PRAGMA user_version")).isEqualTo(13);
 
         raise();
-        assertThat(sql(namespace(), "PRAGMA user_version")).isEqualTo(11);
-        assertThat(sql(bucketFile("old"), "PRAGMA user_version")).isEqualTo(21);
+        assertThat(sql(namespace(), "PRAGMA user_version")).isEqualTo(14);
+        assertThat(sql(bucketFile("old"), "PRAGMA user_version")).isEqualTo(24);
         put(bucket, "b");
-        assertThat(sql(bucketFile("old"), "PRAGMA user_version")).isEqualTo(22);
+        assertThat(sql(bucketFile("old"), "PRAGMA user_version")).isEqualTo(25);
         assertThat(current(bucket, "a")).isPresent();
     }
 
@@ -113,16 +168,16 @@ class FormatLevelsTest extends RebuildScenario {
         copyTree(folder.resolve("old"), folder.resolve("cut"));
         if (namespaceLost) {
             Files.delete(folder.resolve("cut/directory.db-wal"));
-            assertThat(sql(folder.resolve("cut/directory.db"), "PRAGMA user_version")).isEqualTo(10);
+            assertThat(sql(folder.resolve("cut/directory.db"), "PRAGMA user_version")).isEqualTo(13);
         }
         if (bucketLost) {
             Files.delete(Path.of(bucketFile("cut") + "-wal"));
-            assertThat(sql(bucketFile("cut"), "PRAGMA user_version")).isEqualTo(21);
+            assertThat(sql(bucketFile("cut"), "PRAGMA user_version")).isEqualTo(24);
         }
         directory.close();
 
         directory = open("cut");
-        assertThat(directory.levels().current()).isEqualTo(FormatLevel.V24);
+        assertThat(directory.levels().current()).isEqualTo(FormatLevel.V27);
         assertThat(directory.documents().documents(bucket)).isEqualTo(Map.of("cors", "<x/>"));
         assertThat(current(bucket, "a")).isPresent();
     }
@@ -150,15 +205,22 @@ class FormatLevelsTest extends RebuildScenario {
         directory.documents().setDocument(bucket, "gone", Optional.empty());
 
         rebuild(Optional.of(before), copyOf(bucket));
-        assertThat(directory.levels().current()).isEqualTo(FormatLevel.V24);
+        assertThat(directory.levels().current()).isEqualTo(FormatLevel.V27);
         assertThat(directory.documents().documents(bucket)).isEqualTo(Map.of("cors", "<x/>"));
     }
 
     @Test
-    void aRestoreOfOldBackupsLeavesTheWayBackOpen() throws Exception {
+    void aRestoreMigratesOldBackupsAndLeavesTheWayBackToThePreviousReleaseOpen() throws Exception {
         put(bucket, "a");
-        rebuild(Optional.of(namespace()), copyOf(bucket));
-        assertThat(directory.levels().current()).isEqualTo(FormatLevel.V23);
+        Path namespace = namespace();
+        FileCopy backup = copyOf(bucket);
+        OldSchema.downgrade(namespace, NamespaceSchema.FORMAT, FormatLevel.V23);
+        OldSchema.downgrade(backup.file(), ContainerSchema.FORMAT, FormatLevel.V23);
+
+        rebuild(Optional.of(namespace), backup);
+
+        assertThat(current(bucket, "a")).isPresent();
+        assertThat(directory.levels().current()).isEqualTo(FormatLevel.V26);
     }
 
     @Test
@@ -203,13 +265,13 @@ class FormatLevelsTest extends RebuildScenario {
     }
 
     @Test
-    void filesComeOfAgeWithoutTheIndexAndAloneOnceItIsFilled() throws Exception {
+    void theIndexOfFileTimesIsFilledAfterAMigration() throws Exception {
         for (int i = 0; i < 510; i++) {
             putFile("file-" + i, tenYearsAgo.plus(Duration.ofDays(i)));
         }
-        assertThat(comeOfAge()).hasSize(510);
+        closeAt(FormatLevel.V23);
+        directory = open("old");
 
-        raise();
         putFile("new", tenYearsAgo.plus(Duration.ofDays(505)));
         putFile("file-504", tenYearsAgo);
         assertThat(comeOfAge()).containsExactlyInAnyOrder("file-505", "new");
@@ -248,8 +310,8 @@ class FormatLevelsTest extends RebuildScenario {
         for (int i = 0; i < 260; i++) {
             put(bucket, "old-" + i);
         }
-        assertThat(directory.reverse().indexNextPage(bucket)).isFalse();
-        raise();
+        closeAt(FormatLevel.V23);
+        directory = open("old");
         assertThat(directory.reverse().indexNextPage(bucket)).isTrue();
         // On both sides of the fill's position.
         delete(bucket, "old-0");

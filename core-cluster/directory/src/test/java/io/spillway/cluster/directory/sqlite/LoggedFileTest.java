@@ -153,7 +153,7 @@ class LoggedFileTest {
             "ALTER TABLE kept ADD n INTEGER"})
     void aCopyStartsOverIfTheFileIsMigratedMeanwhile(String migration) {
         FileFormat newer = new FileFormat(FORMAT.kind(), FORMAT.applicationId(), FORMAT.base(), FORMAT.schema(),
-                List.of(new FileFormat.Migration(FormatLevel.V24, List.of(migration))));
+                List.of(new FileFormat.Migration(FormatLevel.NEWEST, List.of(migration))));
         String schema = "SELECT sql FROM sqlite_schema ORDER BY name";
         Path copy = folder.resolve("copy");
         try (LoggedFile file = LoggedFile.open(path, newer)) {
@@ -161,7 +161,7 @@ class LoggedFileTest {
                 @Override
                 public boolean includesSchemaObject(String type, String name) {
                     return file.write(writer -> writer.inTransaction(() -> {
-                        newer.migrate(writer, FormatLevel.V24);
+                        newer.migrate(writer, FormatLevel.NEWEST);
                         return true;
                     }));
                 }

@@ -26,7 +26,7 @@ public final class BackupIncrement {
     private BackupIncrement() {}
 
     public static boolean isTracked(ContainerFile container) {
-        return container.logged().read(BackupJournal::isActive);
+        return container.logged().read(BackupJournal::isRunning);
     }
 
     /**

@@ -4,9 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.ReplayRule;
 import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.container.history.ProtectionRow;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -54,10 +53,6 @@ public final class BackupJournal {
                 + "', 0, 0, 0 FROM container WHERE EXISTS (SELECT 1 FROM journal)")).toList();
     }
 
-    static boolean isActive(Database file) {
-        return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24) && isRunning(file);
-    }
-
     static boolean isRunning(Database file) {
         return file
                 .queryFirst("SELECT tbl FROM journal ORDER BY id DESC LIMIT 1",
@@ -67,7 +62,7 @@ public final class BackupJournal {
 
     public static Outcome start(Transaction tx) {
         Database file = tx.file();
-        if (!isActive(file)) {
+        if (!isRunning(file)) {
             // After a stop, it must cover no earlier mark, and reuse no id.
             long last = lastId(file);
             file.update("DELETE FROM journal");
@@ -76,6 +71,9 @@ public final class BackupJournal {
                     .flatMap(table -> table.changeTriggersSql("journal",
                             "INSERT INTO journal VALUES (NULL,(SELECT log_time FROM container),%s)").stream())
                     .forEach(trigger -> file.execute("CREATE TRIGGER " + trigger));
+        }
+        if (tx.replays(ReplayRule.JOURNAL_ENDS_WITH_MIGRATION)) {
+            stopAfter(tx, lastId(file));
         }
         return new Outcome.Done();
     }
@@ -86,7 +84,7 @@ public final class BackupJournal {
      */
     public static void trim(Transaction tx) {
         Database file = tx.file();
-        long last = tx.header().level.isAtLeast(FormatLevel.V24) ? lastId(file) : 0;
+        long last = lastId(file);
         if (last > 0) {
             long needed = Backups.oldestMark(tx.header()).flatMap(mark -> lastBefore(file, mark)).orElse(0L);
             boolean running = isRunning(file);
@@ -106,7 +104,7 @@ public final class BackupJournal {
      * as large as a full backup, and the entries would take a quarter of the file until the chain ends.
      */
     public static void stopIfOutgrown(Transaction tx) {
-        if (tx.header().level.isAtLeast(FormatLevel.V26) && tx.header().openIntents == 0
+        if (tx.header().openIntents == 0
                 && ProtectionRow.of(tx).target() == null && isRunning(tx.file())) {
             long last = lastId(tx.file());
             long entries = last - firstId(tx.file());

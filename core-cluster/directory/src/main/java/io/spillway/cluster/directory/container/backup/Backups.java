@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.format.FormatFeature;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
@@ -39,7 +38,7 @@ public final class Backups {
 
     /** Chunk files were replaced. Two backups are due, since the next to be recorded may have been copied already. */
     public static void markOutdated(Header header) {
-        if (header.backup != null && header.level.isAtLeast(FormatLevel.V24)) {
+        if (header.backup != null) {
             header.backup = Cbor.encodeList(
                     of(header).stream()
                             .map(each -> new Recorded(each.object, each.sequence, Optional.of(2), each.chain,

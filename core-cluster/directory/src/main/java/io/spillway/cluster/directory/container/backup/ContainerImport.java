@@ -9,7 +9,6 @@ import java.util.function.Consumer;
 
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.InlineBytes;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
@@ -90,11 +89,11 @@ public final class ContainerImport {
             RemoteObject remote, List<PackEntry> places, Evidence evidence, Optional<Instant> releaseDue) {}
 
     /** Creates the file atomically, for a new log. */
-    public static Imported create(Path path, FormatLevel level, Use use, Source source, Instant now,
+    public static Imported create(Path path, Use use, Source source, Instant now,
             Consumer<ContainerImport> content) {
         List<Imported> imported = new ArrayList<>();
         Database.create(path, ContainerSchema.FORMAT, file -> {
-            ContainerSchema.FORMAT.migrate(file, level);
+
             Header.insert(file, source.container(), LogPosition.START, source.time().toEpochMilli());
             Header header = Header.load(file);
             header.state = source.closed() ? Header.State.CLOSED : Header.State.OPEN;

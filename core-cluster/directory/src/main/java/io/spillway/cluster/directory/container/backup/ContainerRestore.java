@@ -86,7 +86,10 @@ public final class ContainerRestore {
         }
     }
 
-    /** Verifies that a backup is intact and belongs to the expected container. */
+    /**
+     * Verifies that a backup is intact and belongs to the expected container. One of an old release is migrated, so its
+     * increments must have been applied.
+     */
     public static BackupSummary verifyBackup(Path copy, ContainerRef expected) throws UnusableBackupException {
         return summarise(copy, expected, true);
     }
@@ -101,7 +104,7 @@ public final class ContainerRestore {
 
     private static BackupSummary summarise(Path copy, ContainerRef expected, boolean scans)
             throws UnusableBackupException {
-        try (Database file = Database.open(copy, ContainerSchema.FORMAT)) {
+        try (Database file = Database.openMigrated(copy, ContainerSchema.FORMAT)) {
             if (scans) {
                 verifyRows(file);
             }
@@ -216,7 +219,7 @@ public final class ContainerRestore {
             file.execute("DROP TABLE IF EXISTS withheld");
             Header header = Header.load(file);
             header.appliedPosition = LogPosition.START;
-            HandoffState.clear(file, header);
+            HandoffState.clear(file);
             // A restored node belongs to no pair of sites.
             boolean followed = header.state == Header.State.FOLLOWING;
             header.state = followed ? Header.State.OPEN : header.state;

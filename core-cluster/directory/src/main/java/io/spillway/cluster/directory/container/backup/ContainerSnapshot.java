@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
 import io.spillway.cluster.directory.container.ContainerSchema;
 import io.spillway.cluster.directory.container.location.ReverseDirectoryTable;
@@ -55,9 +54,7 @@ public final class ContainerSnapshot implements OnlineCopy.Content {
     public static void write(LoggedFile file, Path copy, long maxBytes, InlineObjects inline) {
         OnlineCopy.write(file, copy, new ContainerSnapshot(inline), maxBytes, () -> true);
         try (Database written = Database.open(copy, ContainerSchema.FORMAT)) {
-            if (ContainerSchema.FORMAT.levelOf(written).isAtLeast(FormatLevel.V24)) {
-                written.execute(ReverseDirectoryTable.NEEDS_FILL.formatted("main"));
-            }
+            written.execute(ReverseDirectoryTable.NEEDS_FILL.formatted("main"));
         }
         Database.sync(copy);
         Database.syncFolderOf(copy);

@@ -45,7 +45,7 @@ public final class InlineBodies {
                 return;
             }
             // The history of a protected bucket may keep a version whose move never ends with a release.
-            if (file.hasTable("protection") && ProtectionRow.load(file, Header.load(file)).target() != null) {
+            if (file.hasTable("protection") && ProtectionRow.load(file).target() != null) {
                 return;
             }
             // Zeroing the freed parts of pages lets them compress.
@@ -67,9 +67,7 @@ public final class InlineBodies {
      * updates change nothing, but the journal lists their rows. Holds are evaluated on the version's row.
      */
     public static void journalAgain(Transaction tx, VersionRow version) {
-        if (!tx.header().level.isAtLeast(FormatLevel.V26)) {
-            return;
-        }
+
         for (MetachunkTable.MetachunkRow row : MetachunkTable.rowsOfOwner(tx.file(), version.rawId())) {
             if (row.body() != null) {
                 tx.file().update("UPDATE body SET bytes=bytes WHERE id=?", row.body());

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.change.Origin;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.history.History.Action;
 import io.spillway.cluster.api.history.History.Step;
@@ -20,7 +19,6 @@ import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.directory.ClockFault;
 import io.spillway.cluster.directory.PastVersions;
-import io.spillway.cluster.directory.container.ContainerSchema;
 import io.spillway.cluster.directory.container.Header;
 import io.spillway.cluster.directory.container.Ids;
 import io.spillway.cluster.directory.container.KeyRange;
@@ -31,10 +29,12 @@ import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.sqlite.Database;
 
-/** The part of {@code FileReads} that is about the history. A file below level 25 has none, but may have versions. */
+/** The part of {@code FileReads} that is about the history.  */
 public abstract class FileHistoryReads implements HistoryReads {
     private static final int MAX_KEYS_PER_PAGE = 1000;
     private static final int KEY_FETCH_SIZE = 50;
+
+    private static final List<String> KEYED_TABLES = List.of("history", "version", "former", "expired");
 
     private final Database file;
 
@@ -42,14 +42,10 @@ public abstract class FileHistoryReads implements HistoryReads {
         this.file = file;
     }
 
-    private boolean hasTables() {
-        return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V25);
-    }
-
     @Override
     public History.State historyState(long passed) {
         Header header = Header.load(file);
-        ProtectionRow row = ProtectionRow.load(file, header);
+        ProtectionRow row = ProtectionRow.load(file);
         boolean writing = header.state != Header.State.FOLLOWING;
         return new History.State(Duration.ofMillis(row.keep()),
                 Optional.of(Instant.ofEpochMilli(row.since())).filter(_ -> writing && row.retentionAt(passed) > 0),
@@ -60,20 +56,17 @@ public abstract class FileHistoryReads implements HistoryReads {
 
     @Override
     public History.Totals historyTotals() {
-        var none = new History.Amount(0, 0);
-        return !hasTables()
-                ? new History.Totals(none, none, none, none, none)
-                : new History.Totals(HistoryBatches.sumWhere(file, "true"), HistoryBatches.sumWhere(file, "released=0"),
-                        UnprotectedTable.countAndSize(file, Standing.WAITING),
-                        UnprotectedTable.countAndSize(file, Standing.HELD),
-                        UnprotectedTable.countAndSize(file, Standing.LOST));
+        return new History.Totals(HistoryBatches.sumWhere(file, "true"), HistoryBatches.sumWhere(file, "released=0"),
+                UnprotectedTable.countAndSize(file, Standing.WAITING),
+                UnprotectedTable.countAndSize(file, Standing.HELD),
+                UnprotectedTable.countAndSize(file, Standing.LOST));
     }
 
     @Override
     public History.Steps differences(Instant moment, String prefix, Optional<ObjectKey> after, long now, long passed) {
         boolean logged = historyState(passed).covers(moment);
         byte[] low = Ids.utf8(prefix);
-        List<byte[]> keys = KeyAsOf.listDistinctKeys(file, logged ? List.of("history") : tables(),
+        List<byte[]> keys = KeyAsOf.listDistinctKeys(file, logged ? List.of("history") : KEYED_TABLES,
                 after.map(key -> Ids.successor(key.utf8())).orElse(low),
                 Ids.prefixEnd(low).orElse(KeyRange.afterAllKeys()),
                 History.MAX_KEYS);
@@ -92,12 +85,6 @@ public abstract class FileHistoryReads implements HistoryReads {
                 keys.size() < History.MAX_KEYS ? Optional.empty() : Optional.of(Ids.toObjectKey(keys.getLast())));
     }
 
-    private List<String> tables() {
-        return hasTables()
-                ? List.of("history", "version", "former", "expired")
-                : List.of("version", "former", "expired");
-    }
-
     @Override
     public History.Listing listAsOf(Instant moment, String folder, String after, long passed) {
         boolean logged = historyState(passed).covers(moment);
@@ -110,7 +97,7 @@ public abstract class FileHistoryReads implements HistoryReads {
                     : isSubfolder(folder, last)
                             ? Ids.prefixEnd(Ids.utf8(last)).orElse(high)
                             : Ids.successor(Ids.utf8(last));
-            List<byte[]> keys = KeyAsOf.listDistinctKeys(file, tables(), low, high, KEY_FETCH_SIZE);
+            List<byte[]> keys = KeyAsOf.listDistinctKeys(file, KEYED_TABLES, low, high, KEY_FETCH_SIZE);
             if (keys.isEmpty()) {
                 return new History.Listing(entries, Optional.empty());
             }
@@ -143,7 +130,7 @@ public abstract class FileHistoryReads implements HistoryReads {
 
     @Override
     public PastVersions versionsAsOf(Instant moment, String prefix, String after, int limit, long passed) {
-        return new PastListing(file, moment, historyState(passed)).list(prefix, after, limit, tables());
+        return new PastListing(file, moment, historyState(passed)).list(prefix, after, limit, KEYED_TABLES);
     }
 
     @Override
@@ -153,7 +140,7 @@ public abstract class FileHistoryReads implements HistoryReads {
 
     @Override
     public List<History.Activity> activity(Instant from, Duration step) {
-        return hasTables() ? HistoryActivity.byPeriod(file, from, step) : List.of();
+        return HistoryActivity.byPeriod(file, from, step);
     }
 
     @Override
@@ -165,7 +152,7 @@ public abstract class FileHistoryReads implements HistoryReads {
     public boolean isHistoryAhead(long time) {
         Header header = Header.load(file);
         return header.state != Header.State.FOLLOWING
-                && HistoryClock.isAhead(file, ProtectionRow.load(file, header), time);
+                && HistoryClock.isAhead(file, ProtectionRow.load(file), time);
     }
 
     @Override

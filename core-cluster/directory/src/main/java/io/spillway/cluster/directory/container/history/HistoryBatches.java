@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.history.ProtectionQueue;
 import io.spillway.cluster.api.transition.GarbageNote;
@@ -15,8 +14,8 @@ import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.SectionHistory;
-import io.spillway.cluster.directory.container.ContainerSchema;
 import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.ReplayRule;
 import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.container.backup.AvailableVolumes;
 import io.spillway.cluster.directory.container.location.GarbageTable;
@@ -195,7 +194,7 @@ public final class HistoryBatches {
     public static Outcome purge(Transaction tx, HistoryCommand.PurgeHistory command) {
         long before = Math.min(command.before().toEpochMilli(), tx.commitTime());
         int ended = expireBefore(tx, before, MAX_BATCHES_PER_PURGE);
-        if (ended > 0 && HistoryNotes.tableExists(tx)) {
+        if (ended > 0 && !tx.replays(ReplayRule.PLAIN_HISTORY)) {
             // A secondary's positions are the primary's, so it must not count a change of its own.
             if (tx.header().state == Header.State.OPEN) {
                 ReplicatedHistory.notePurge(tx, before);
@@ -214,9 +213,8 @@ public final class HistoryBatches {
     }
 
     private static void continuePurge(Transaction tx, int batches) {
-        if (HistoryNotes.tableExists(tx)
-                && PURGE_NOTES.find(tx.file(), 0).filter(before -> expireBefore(tx, before, batches) < batches)
-                        .isPresent()) {
+        if (PURGE_NOTES.find(tx.file(), 0).filter(before -> expireBefore(tx, before, batches) < batches)
+                .isPresent()) {
             PURGE_NOTES.removeFrom(tx, 0);
         }
     }
@@ -246,7 +244,7 @@ public final class HistoryBatches {
     public static boolean wasSetAsideBefore(Database file, VersionRow version, long time) {
         return version.value().placement() == VersionRow.Placement.LOCAL
                 && version.table() instanceof RowTable.Expired(long batch, var _)
-                && ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V25)
+
                 && file.queryFirst("SELECT 1 FROM history_batch WHERE id=? AND opened<?", _ -> true, batch, time)
                         .isPresent();
     }

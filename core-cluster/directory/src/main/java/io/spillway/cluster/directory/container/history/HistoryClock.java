@@ -5,6 +5,7 @@ import java.util.Optional;
 
 import io.spillway.cluster.directory.ClockFault;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.container.ReplayRule;
 import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 
@@ -37,7 +38,7 @@ public final class HistoryClock {
     /** Returns the time for the event with this number, after correcting earlier events if that is necessary. */
     static long timeOfNextEvent(Transaction tx, long seq) {
         long time = tx.commitTime();
-        if (!HistoryNotes.tableExists(tx)) {
+        if (tx.replays(ReplayRule.PLAIN_HISTORY)) {
             return time;
         }
         long last = HistoryLog.lastTime(tx.file());
@@ -149,8 +150,6 @@ public final class HistoryClock {
 
     /** Deletes the recorded lags of the events before this sequence number. */
     static void trimLagNotes(Transaction tx, long seq) {
-        if (HistoryNotes.tableExists(tx)) {
-            LAG_NOTES.trim(tx, seq, 1);
-        }
+        LAG_NOTES.trim(tx, seq, 1);
     }
 }

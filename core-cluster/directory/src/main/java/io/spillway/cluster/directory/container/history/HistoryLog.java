@@ -9,7 +9,6 @@ import java.util.function.Supplier;
 
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.Origin;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
@@ -18,9 +17,9 @@ import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.command.Cbor;
-import io.spillway.cluster.directory.container.ContainerSchema;
 import io.spillway.cluster.directory.container.Ids;
 import io.spillway.cluster.directory.container.KeyRange;
+import io.spillway.cluster.directory.container.ReplayRule;
 import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.container.version.Renames;
 import io.spillway.cluster.directory.container.version.VersionRow;
@@ -108,7 +107,7 @@ public final class HistoryLog {
     }
 
     static boolean isEnabled(Transaction tx) {
-        return ProtectionRow.isLoggingHistory(tx) || (tx.header().level.isAtLeast(FormatLevel.V25) && isRollback(tx));
+        return ProtectionRow.isLoggingHistory(tx) || isRollback(tx);
     }
 
     /** Logs a change of a version, and counts it for wave detection. */
@@ -159,7 +158,7 @@ public final class HistoryLog {
 
     private static void append(Transaction tx, VersionRow row, Kind kind, byte @Nullable [] before) {
         long seq = lastSequence(tx.file()) + 1;
-        long ofRollback = HistoryNotes.tableExists(tx) ? -tx.nextStamp() : 0;
+        long ofRollback = tx.replays(ReplayRule.PLAIN_HISTORY) ? 0 : -tx.nextStamp();
         new Event(seq, HistoryClock.timeOfNextEvent(tx, seq), row.keyBytes(), row.rawId(), kind,
                 isRollback(tx) ? ofRollback : tx.nextStamp(), before).store(tx);
     }
@@ -208,9 +207,7 @@ public final class HistoryLog {
 
     /** The events of a key after a time, oldest first. */
     public static List<Event> eventsOfKeyAfter(Database file, byte[] key, long time) {
-        return !tableExists(file)
-                ? List.of()
-                : file.queryAll("SELECT * FROM history WHERE key=? AND time>? ORDER BY seq", Event::read, key, time);
+        return file.queryAll("SELECT * FROM history WHERE key=? AND time>? ORDER BY seq", Event::read, key, time);
     }
 
     static boolean hasEventsUnder(Database file, byte[] prefix, long after) {
@@ -254,16 +251,10 @@ public final class HistoryLog {
 
     /** What a version's metadata was at a time, if it has been edited since, under any key. */
     static Optional<Editable> editableAt(Database file, byte[] version, long time) {
-        return !tableExists(file)
-                ? Optional.empty()
-                : file.queryFirst(
-                        "SELECT * FROM history WHERE version=? AND before IS NOT NULL AND time>? ORDER BY seq LIMIT 1",
-                        Event::read, version, time)
-                        .map(event -> Cbor.decode(Objects.requireNonNull(event.before), Editable.class));
-    }
-
-    private static boolean tableExists(Database file) {
-        return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V25);
+        return file.queryFirst(
+                "SELECT * FROM history WHERE version=? AND before IS NOT NULL AND time>? ORDER BY seq LIMIT 1",
+                Event::read, version, time)
+                .map(event -> Cbor.decode(Objects.requireNonNull(event.before), Editable.class));
     }
 
     public static long lastSequence(Database file) {

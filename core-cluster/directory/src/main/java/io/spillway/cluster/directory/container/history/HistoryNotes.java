@@ -4,26 +4,19 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.directory.command.Cbor;
-import io.spillway.cluster.directory.container.ContainerSchema;
 import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 
 /**
- * One kind of row in the table {@code history_note}, which holds what the history knows besides its events. A file
- * below format level 26 has no notes.
+ * One kind of row in the table {@code history_note}, which holds what the history knows besides its events.
  */
 public record HistoryNotes<T>(String kind, Class<T> type) {
     public static final String SCHEMA = """
             CREATE TABLE history_note (
               kind TEXT NOT NULL, id INTEGER NOT NULL, value BLOB NOT NULL, crc INTEGER NOT NULL,
               PRIMARY KEY (kind, id)) STRICT, WITHOUT ROWID""";
-
-    public static boolean tableExists(Transaction tx) {
-        return tx.header().level.isAtLeast(FormatLevel.V26);
-    }
 
     public Optional<T> find(Database file, long id) {
         return select(file, "id=?", id).stream().findFirst();
@@ -43,16 +36,12 @@ public record HistoryNotes<T>(String kind, Class<T> type) {
     }
 
     long count(Database file) {
-        return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V26)
-                ? file.queryFirst("SELECT count(*) FROM history_note WHERE kind=?", row -> row.number(1), kind)
-                        .orElseThrow()
-                : 0;
+        return file.queryFirst("SELECT count(*) FROM history_note WHERE kind=?", row -> row.number(1), kind)
+                .orElseThrow();
     }
 
     private List<T> select(Database file, String condition, long id) {
-        return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V26)
-                ? file.queryAll("SELECT * FROM history_note WHERE kind=? AND " + condition, this::read, kind, id)
-                : List.of();
+        return file.queryAll("SELECT * FROM history_note WHERE kind=? AND " + condition, this::read, kind, id);
     }
 
     private T read(Row row) throws SQLException {

@@ -71,7 +71,7 @@ public final class LaterWriteTable {
      */
     public static void returnTo(Transaction tx, List<ObjectKey> keys, long moment, Predicate<VersionRow> isLost,
             long keep, Consumer<ObjectKey> changed) {
-        Predicate<VersionRow> canBeTaken = row -> HistoryNotes.tableExists(tx) && !row.isMarker() && !isLost.test(row);
+        Predicate<VersionRow> canBeTaken = row -> !row.isMarker() && !isLost.test(row);
         // All notes come first, because undoing a rename changes two keys.
         for (ObjectKey key : keys) {
             KeyAsOf state = KeyAsOf.of(tx.file(), key, moment, true);
@@ -106,14 +106,12 @@ public final class LaterWriteTable {
 
     private static void addNote(Transaction tx, KeyAsOf state, long moment, List<VersionId> versions,
             Optional<Edit> edit) {
-        if (HistoryNotes.tableExists(tx)) {
-            long id = NOTES.findAtOrBefore(tx.file(), Long.MAX_VALUE).map(Note::id).orElse(0L) + 1;
-            long time = HistoryLog.eventsOfKeyAfter(tx.file(), state.key().utf8(), moment).stream()
-                    .filter(event -> event.position() > 0).mapToLong(HistoryLog.Event::time).max().orElse(moment + 1);
-            NOTES.put(tx, id,
-                    new Note(id, state.key(), time, versions, edit, state.object().map(row -> new Edit(row.version(),
-                            state.edit().orElseGet(() -> HistoryLog.Editable.of(tx.file(), row))))));
-        }
+        long id = NOTES.findAtOrBefore(tx.file(), Long.MAX_VALUE).map(Note::id).orElse(0L) + 1;
+        long time = HistoryLog.eventsOfKeyAfter(tx.file(), state.key().utf8(), moment).stream()
+                .filter(event -> event.position() > 0).mapToLong(HistoryLog.Event::time).max().orElse(moment + 1);
+        NOTES.put(tx, id,
+                new Note(id, state.key(), time, versions, edit, state.object().map(row -> new Edit(row.version(),
+                        state.edit().orElseGet(() -> HistoryLog.Editable.of(tx.file(), row))))));
     }
 
     public static long count(Database file) {

@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.history.ProtectionQueue;
 import io.spillway.cluster.directory.ClockFault;
@@ -38,8 +37,8 @@ public record ProtectionRow(@Nullable String target, long keep, long formerKeep,
     /** A protected bucket always needs some history, because a restore falls back to overwritten versions. */
     private static final long MIN_PROTECTED_HISTORY_MILLIS = Duration.ofMinutes(10).toMillis();
 
-    public static ProtectionRow load(Database file, Header header) {
-        return !header.level.isAtLeast(FormatLevel.V25) ? NONE : file.queryFirst("SELECT * FROM protection", row -> {
+    public static ProtectionRow load(Database file) {
+        return file.queryFirst("SELECT * FROM protection", row -> {
             row.startChecksum();
             row.number(1);
             var read = new ProtectionRow(row.textOrNull(2), row.number(3), row.number(4), row.number(5), row.number(6),
@@ -53,7 +52,7 @@ public record ProtectionRow(@Nullable String target, long keep, long formerKeep,
     public static ProtectionRow of(Transaction tx) {
         ProtectionRow known = tx.header().protection;
         if (known == null) {
-            known = load(tx.file(), tx.header());
+            known = load(tx.file());
             tx.header().protection = known;
         }
         return known;

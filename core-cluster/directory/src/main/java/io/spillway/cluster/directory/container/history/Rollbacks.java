@@ -19,6 +19,7 @@ import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.container.ReplayRule;
 import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.container.move.IntentCommands;
 import io.spillway.cluster.directory.container.move.IntentTable;
@@ -55,7 +56,7 @@ public final class Rollbacks {
     }
 
     private static void recordActivity(Transaction tx, HistoryCommand.RollBack command, List<Step> steps) {
-        if (!HistoryNotes.tableExists(tx)) {
+        if (tx.replays(ReplayRule.PLAIN_HISTORY)) {
             HistoryActivity.recordChanges(tx, (int) steps.stream()
                     .filter(step -> step.action() != Action.SKIPPED && step.action() != Action.GONE).count(), 0);
         } else if (command.job().isPresent()) {
@@ -81,7 +82,7 @@ public final class Rollbacks {
         for (HistoryCommand.RollBack.Key key : command.keys()) {
             KeyAsOf state = KeyAsOf.of(tx.file(), key.key(), moment, logged);
             state.chooseRollbackAction(row -> row.value().lock().isInForce(tx))
-                    .map(action -> logged || !HistoryNotes.tableExists(tx)
+                    .map(action -> logged || tx.replays(ReplayRule.PLAIN_HISTORY)
                             ? action
                             : VersionGaps.guardRemoval(tx, state, action, moment))
                     .map(action -> state.position() > command.position() ? Action.SKIPPED : action)

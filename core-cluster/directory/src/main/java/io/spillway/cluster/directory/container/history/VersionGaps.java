@@ -9,6 +9,7 @@ import io.spillway.cluster.api.history.History.Action;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.ReplayRule;
 import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.container.policy.ExpiredTable;
 import io.spillway.cluster.directory.container.version.VersionRow;
@@ -38,7 +39,7 @@ public final class VersionGaps {
 
     public static void noteDestroyed(Transaction tx, VersionRow version) {
         if (tx.header().versioning != Versioning.OFF
-                && (version.isMarker() ? recordsMarkers(tx) : HistoryNotes.tableExists(tx))) {
+                && (version.isMarker() ? recordsMarkers(tx) : !tx.replays(ReplayRule.PLAIN_HISTORY))) {
             HistoryNotes<Gap> gaps = version.isMarker() ? MARKER_GAPS : GAPS;
             long slot = hashSlotOf(version.key());
             long from = version.version().writtenAt().toEpochMilli();
@@ -60,7 +61,7 @@ public final class VersionGaps {
         Header header = tx.header();
         beginRecordingMarkers(tx, next);
         if (header.versioning == Versioning.OFF && next != Versioning.OFF && header.lastChange > 0
-                && HistoryNotes.tableExists(tx)) {
+                && !tx.replays(ReplayRule.PLAIN_HISTORY)) {
             GAPS.put(tx, ALL_KEYS, new Gap(0, tx.commitTime()));
         }
     }

@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.transition.Garbage;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.PackEntry;
@@ -76,11 +75,9 @@ public final class PackTable {
 
         private void store(Transaction tx) {
             boolean unused = versions() == 0 && notes == 0;
-            if (tx.header().level.isAtLeast(FormatLevel.V26)) {
-                find(tx.file(), id).ifPresent(before -> TotalTables.add(tx.file(), before, -1));
-                if (!unused) {
-                    TotalTables.add(tx.file(), this, 1);
-                }
+            find(tx.file(), id).ifPresent(before -> TotalTables.add(tx.file(), before, -1));
+            if (!unused) {
+                TotalTables.add(tx.file(), this, 1);
             }
             if (unused) {
                 tx.file().update("DELETE FROM pack WHERE id=?", id);

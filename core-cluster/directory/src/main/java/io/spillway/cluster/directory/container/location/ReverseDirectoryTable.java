@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.Redundancy;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.StoragePolicyName;
@@ -24,7 +23,6 @@ import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.Holding;
 import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.container.ContainerSchema;
 import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
@@ -127,7 +125,7 @@ public final class ReverseDirectoryTable {
     }
 
     private static List<Holding> holdingsOf(Transaction tx, MetachunkTable.MetachunkRow row) {
-        return row.local() == null || !tx.header().level.isAtLeast(FormatLevel.V24)
+        return row.local() == null
                 ? List.of()
                 : Holding.of(row.replicas(), row.length(),
                         Optional.ofNullable(row.policy()).map(StoragePolicyName::new));
@@ -175,9 +173,9 @@ public final class ReverseDirectoryTable {
                 row.number(3), row.number(4), row.number(5), row.number(6));
     }
 
-    /** Empty while the index is missing, incomplete or unreadable. */
+    /** Empty while the index is incomplete or unreadable. */
     public static Optional<List<Holding>> holdings(Database file) {
-        if (!ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24) || fillPosition(file).isPresent()) {
+        if (fillPosition(file).isPresent()) {
             return Optional.empty();
         }
         try {

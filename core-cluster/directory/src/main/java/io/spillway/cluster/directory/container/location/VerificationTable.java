@@ -7,7 +7,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.cluster.api.transition.RemoteObjects.Doubt;
@@ -20,6 +19,7 @@ import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.TieringCommand.NoteProofs;
 import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.ReplayRule;
 import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.container.move.IntentTable;
 import io.spillway.cluster.directory.container.version.NoncurrentTable;
@@ -107,7 +107,7 @@ public final class VerificationTable {
     public static Outcome recordResults(Transaction tx, NoteProofs command) {
         command.notes().forEach(note -> find(tx.file(), note.id())
                 .filter(held -> held.object().key().equals(note.key()))
-                .filter(held -> !tx.header().level.isAtLeast(FormatLevel.V26) || supersedes(note.proof(), held.proof()))
+                .filter(held -> tx.replays(ReplayRule.LAST_PROOF_WINS) || supersedes(note.proof(), held.proof()))
                 .ifPresent(held -> store(tx, held.id(), held.first(), note.proof())));
         return new Outcome.Done();
     }

@@ -8,7 +8,6 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.transition.Cohort;
 import io.spillway.cluster.api.transition.Cohort.Course;
 import io.spillway.cluster.api.transition.Intent;
@@ -42,14 +41,12 @@ public final class Cohorts {
         return file.queryAll(SELECT_SQL + "WHERE id>? ORDER BY id LIMIT ?", Cohorts::read, number, limit);
     }
 
-    /** Returns cohorts of open intents, or all cohorts in a file that is not at level 26 yet. */
+    /** Returns cohorts of open intents. */
     public static List<Cohort> listOpen(Database file, long after, int limit) {
-        return file.hasTable("open_cohort")
-                ? file.queryAll(
-                        SELECT_SQL
-                                + "WHERE id IN (SELECT id FROM open_cohort WHERE id>? ORDER BY id LIMIT ?) ORDER BY id",
-                        Cohorts::read, after, limit)
-                : listAfter(file, after, limit);
+        return file.queryAll(
+                SELECT_SQL
+                        + "WHERE id IN (SELECT id FROM open_cohort WHERE id>? ORDER BY id LIMIT ?) ORDER BY id",
+                Cohorts::read, after, limit);
     }
 
     private static Cohort read(Row row) throws SQLException {
@@ -97,16 +94,14 @@ public final class Cohorts {
                 was.bytes() + intents * intent.generation().length()));
     }
 
-    void store(FormatLevel level) {
+    void store() {
         for (Cohort cohort : changedCohorts.values()) {
-            if (level.isAtLeast(FormatLevel.V26)) {
-                Cohort before = get(cohort.number());
-                if (!before.equals(cohort)) {
-                    TotalTables.add(file, new Cohort(cohort.number(), cohort.course(),
-                            cohort.intents() - before.intents(), cohort.bytes() - before.bytes()));
-                }
+            Cohort before = get(cohort.number());
+            if (!before.equals(cohort)) {
+                TotalTables.add(file, new Cohort(cohort.number(), cohort.course(),
+                        cohort.intents() - before.intents(), cohort.bytes() - before.bytes()));
             }
-            if (level.isAtLeast(FormatLevel.V26) && cohort.course().state() instanceof TransitionState.Open) {
+            if (cohort.course().state() instanceof TransitionState.Open) {
                 file.update(cohort.intents() == 0
                         ? "DELETE FROM open_cohort WHERE id=?"
                         : "INSERT OR IGNORE INTO open_cohort VALUES (?)", cohort.number());

@@ -11,7 +11,6 @@ import java.util.function.Consumer;
 
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.Origin;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.transition.GarbageNote;
@@ -280,8 +279,8 @@ public final class IntentCommands {
     }
 
     private static boolean canStartMove(Transaction tx, VersionRow version, PlanIntents command) {
-        // Below level 25, a version in both places always has an open intent.
-        boolean copied = version.value().placement() == Placement.BOTH && tx.header().level.isAtLeast(FormatLevel.V25);
+
+        boolean copied = version.value().placement() == Placement.BOTH;
         return switch (command.movement()) {
             case Movement.Tier tier when tier.from().isPresent() -> version.value().placement() == Placement.REMOTE
                     && tier.from().get().equals(version.value().target())

@@ -224,7 +224,7 @@ public final class IntentTable {
             if (!endedIntents.isEmpty()) {
                 deletePredecessors();
             }
-            cohorts.store(tx.header().level);
+            cohorts.store();
             SetAsideTotals.addChanges(tx, releasedChanges);
         }
     }

@@ -50,7 +50,7 @@ public final class TotalTables {
     }
 
     public static boolean needsFill(Database file) {
-        return !file.hasTable("move_total") || backfillPosition(file).isPresent();
+        return backfillPosition(file).isPresent();
     }
 
     /** Adds the change of a cohort, whose counts are negative if it has shrunk. */

@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.container.Transaction;
@@ -22,7 +21,7 @@ import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.policy.fact.Facts;
 
-/** The times of the latest reads of each version that has been read, for {@code object.reads}. From format level 25. */
+/** The times of the latest reads of each version that has been read, for {@code object.reads}.  */
 public final class ReadTable {
     public static final String SCHEMA = """
             CREATE TABLE heat (
@@ -111,7 +110,7 @@ public final class ReadTable {
     }
 
     public static void remove(Transaction tx, VersionRow version) {
-        if (version.lastRead() != null && tx.header().level.isAtLeast(FormatLevel.V25)) {
+        if (version.lastRead() != null) {
             tx.file().update("DELETE FROM heat WHERE version=?", version.rawId());
         }
     }

@@ -4,30 +4,25 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.registry.ContainerDocuments;
 import io.spillway.cluster.directory.FileCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
-import io.spillway.cluster.directory.StreamCommand;
-import io.spillway.cluster.directory.container.ContainerSchema;
 import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 
-/** The container's settings documents, one of each kind. A file below level 24 has none. */
+/** The container's settings documents, one of each kind.  */
 public final class SettingTable {
     private SettingTable() {}
 
     public static Map<String, String> load(Database file) {
         Map<String, String> documents = new TreeMap<>();
-        if (ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24)) {
-            file.queryAll("SELECT kind, document, crc FROM setting", row -> {
-                row.startChecksum();
-                Map.Entry<String, String> setting = Map.entry(row.text(1), row.text(2));
-                row.verifyChecksum("setting", 3);
-                return setting;
-            }).forEach(setting -> documents.put(setting.getKey(), setting.getValue()));
-        }
+        file.queryAll("SELECT kind, document, crc FROM setting", row -> {
+            row.startChecksum();
+            Map.Entry<String, String> setting = Map.entry(row.text(1), row.text(2));
+            row.verifyChecksum("setting", 3);
+            return setting;
+        }).forEach(setting -> documents.put(setting.getKey(), setting.getValue()));
         return documents;
     }
 
@@ -62,15 +57,11 @@ public final class SettingTable {
         return new Outcome.Done();
     }
 
-    /**
-     * Replaces the documents with the other site's. {@link StreamCommand.TakeSection} needs level 24 if it carries any.
-     */
+    /** Replaces the documents with the other site's. */
     public static void replace(Transaction tx, Map<String, String> documents) {
-        if (tx.header().level.isAtLeast(FormatLevel.V24)) {
-            tx.header().newDocuments = true;
-            tx.file().update("DELETE FROM setting");
-            new TreeMap<>(documents).forEach((kind, document) -> insert(tx, kind, document));
-        }
+        tx.header().newDocuments = true;
+        tx.file().update("DELETE FROM setting");
+        new TreeMap<>(documents).forEach((kind, document) -> insert(tx, kind, document));
     }
 
     private static void insert(Transaction tx, String kind, String document) {

@@ -16,7 +16,6 @@ import io.spillway.cluster.api.change.ChangeLog.Slot;
 import io.spillway.cluster.api.change.ChangeLog.Stamp;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.format.FormatFeature;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
@@ -27,6 +26,7 @@ import io.spillway.cluster.directory.StreamCommand.CarryOut;
 import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.container.Header;
 import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.ReplayRule;
 import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.container.location.PackTable;
 import io.spillway.cluster.directory.container.version.Listings;
@@ -63,7 +63,7 @@ public final class ChangeTable {
 
     /** Appends a change at the position that the header has just allocated. */
     public static void append(Transaction tx, Change.Kind kind, @Nullable VersionRow row, Optional<VersionRow> former) {
-        if (row != null && !(MAINTENANCE_KINDS.contains(kind) && tx.header().level.isAtLeast(FormatLevel.V25))) {
+        if (row != null && (!MAINTENANCE_KINDS.contains(kind) || tx.replays(ReplayRule.MAINTENANCE_CLEARS_LATE_MARK))) {
             // A client's write supersedes a version that is still awaited from the other site.
             ReplicationProgressRow.clearLate(tx, row.key(), row.publicId());
         }
@@ -315,7 +315,8 @@ public final class ChangeTable {
         if (name.equals(Section.SITE_FOLLOWER)) {
             DeferredSections.discard(tx);
         }
-        boolean boundsPacks = name.equals(Section.SHARED_PACKS) && tx.header().level.has(FormatFeature.FROZEN_SHARED_PACKS);
+        boolean boundsPacks = name.equals(Section.SHARED_PACKS)
+                && tx.header().level.has(FormatFeature.FROZEN_SHARED_PACKS);
         tx.file().updateChecked("INSERT OR REPLACE INTO follower VALUES (?,?,?,?,?)", FROZEN_PREFIX + name,
                 boundsPacks ? PackTable.nextId(tx.file()) : tx.header().lastChange, FROZEN_REPLICA_CODE,
                 boundsPacks ? 1 : 0);

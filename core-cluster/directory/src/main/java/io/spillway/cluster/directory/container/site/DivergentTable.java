@@ -14,7 +14,6 @@ import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.ChangeLog.Slot;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.format.FormatFeature;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectLock;
@@ -25,9 +24,9 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.StreamCommand;
 import io.spillway.cluster.directory.command.Cbor;
-import io.spillway.cluster.directory.container.ContainerSchema;
 import io.spillway.cluster.directory.container.Ids;
 import io.spillway.cluster.directory.container.KeyRange;
+import io.spillway.cluster.directory.container.ReplayRule;
 import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.container.policy.ExpiredTable;
 import io.spillway.cluster.directory.container.version.Listings;
@@ -38,7 +37,7 @@ import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 
-/** The metadata changes that a former primary rolled back when it rejoined. A file below level 24 has none. */
+/** The metadata changes that a former primary rolled back when it rejoined.  */
 public final class DivergentTable {
     private static final String SELECT_SQL = "SELECT id, unmerged, value, crc FROM divergent ";
 
@@ -46,13 +45,9 @@ public final class DivergentTable {
 
     private DivergentTable() {}
 
-    static boolean tableExists(Database file) {
-        return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24);
-    }
-
     /** Keeps the net effect of the changes after a position. New versions are set aside whole, so they need no row. */
     static void saveChanges(Transaction tx, long position, List<Change> changes) {
-        if (!tableExists(tx.file())) {
+        if (tx.replays(ReplayRule.NO_DIVERGENT_METADATA)) {
             return;
         }
         Set<VersionId> created = new HashSet<>();
@@ -77,7 +72,7 @@ public final class DivergentTable {
             }
         }
         latest.forEach((subject, change) -> saveChanges(tx, position, subject, change));
-        if (ContainerSchema.FORMAT.levelOf(tx.file()).isAtLeast(FormatLevel.V25)) {
+        if (!tx.replays(ReplayRule.NO_REPLICATED_EXEMPTIONS)) {
             saveExemptions(tx, position, changes);
             if (position == 0 && !latest.containsKey(new Subject(Kind.SETTINGS, VersionId.NULL))) {
                 // A bucket that was never replicated has no change log. Without objects, nothing else would list it.
@@ -151,7 +146,7 @@ public final class DivergentTable {
     /** Keeps the lock of a version that was set aside, if the primary turns out to have it with another lock. */
     static void saveDivergentLock(Transaction tx, VersionRow row, ObjectLock atPrimary) {
         VersionLock lock = row.value().lock();
-        if (lock.isInForce(tx) && !lock.terms().equals(atPrimary) && tableExists(tx.file())) {
+        if (lock.isInForce(tx) && !lock.terms().equals(atPrimary) && !tx.replays(ReplayRule.NO_DIVERGENT_METADATA)) {
             store(tx, new DivergentChange(nextId(tx), Kind.LOCK, tx.header().lastChange, tx.instant(),
                     Optional.of(row.key()), row.version(), Optional.of(loadObjectHead(tx, row)), Optional.empty(),
                     /* unmerged= */ true));
@@ -163,7 +158,7 @@ public final class DivergentTable {
      * this site may have changed them there.
      */
     static void saveDivergentMetadata(Transaction tx, VersionRow row, ObjectHead atPrimary) {
-        if (tx.header().level.has(FormatFeature.COMPLETE_DIVERGENCE) && tableExists(tx.file())
+        if (tx.header().level.has(FormatFeature.COMPLETE_DIVERGENCE)
                 && ExpiredTable.isDivergent(tx.file(), row)) {
             ObjectHead head = loadObjectHead(tx, row);
             for (Kind kind : List.of(Kind.TAGS, Kind.ATTRIBUTES, Kind.ACL)) {
@@ -185,9 +180,8 @@ public final class DivergentTable {
      * Sets a version aside that the primary deleted before it learnt of its lock or exemption. Returns whether it did.
      */
     static boolean setAsideIfLocked(Transaction tx, VersionRow row) {
-        List<DivergentChange> locks = tableExists(tx.file())
-                ? tx.file().queryAll(SELECT_SQL + "WHERE unmerged=? ORDER BY id", DivergentTable::read, row.rawId())
-                : List.of();
+        List<DivergentChange> locks = tx.file().queryAll(SELECT_SQL + "WHERE unmerged=? ORDER BY id",
+                DivergentTable::read, row.rawId());
         VersionLock lock = VersionLock.NONE;
         for (DivergentChange change : locks) {
             lock = lock.withStricterTerms(tx, change.head().orElseThrow().lock());
@@ -221,16 +215,12 @@ public final class DivergentTable {
     }
 
     public static List<DivergentChange> listAfter(Database file, long after, int limit) {
-        return tableExists(file)
-                ? file.queryAll(SELECT_SQL + "WHERE id>? ORDER BY id LIMIT ?", DivergentTable::read, after, limit)
-                : List.of();
+        return file.queryAll(SELECT_SQL + "WHERE id>? ORDER BY id LIMIT ?", DivergentTable::read, after, limit);
     }
 
     public static DivergentChange.Count count(Database file) {
-        return tableExists(file)
-                ? file.queryFirst("SELECT count(*), count(unmerged) FROM divergent",
-                        row -> new DivergentChange.Count(row.number(1), row.number(2))).orElseThrow()
-                : DivergentChange.Count.NONE;
+        return file.queryFirst("SELECT count(*), count(unmerged) FROM divergent",
+                row -> new DivergentChange.Count(row.number(1), row.number(2))).orElseThrow();
     }
 
     /** Ids start at the time in microseconds, so that a delayed request cannot settle a change of a later failover. */

@@ -4,26 +4,20 @@ import java.time.Instant;
 import java.util.Objects;
 
 import io.spillway.cluster.api.change.ChangeLog.Change;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.directory.Section;
-import io.spillway.cluster.directory.container.ContainerSchema;
 import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.ReplayRule;
 import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.container.policy.ReadTable;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionTable;
-import io.spillway.cluster.directory.sqlite.Database;
 
 /**
  * Replicates what keeps rules away from a version: an operator's exemption, and its last read. Without them, a promoted
- * site would expire what was saved or is in daily use. From format level 25.
+ * site would expire what was saved or is in daily use.
  */
 public final class Exemptions {
     private Exemptions() {}
-
-    static boolean areReplicated(Database file) {
-        return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V25);
-    }
 
     /** Stores a row whose exemption or last read has changed. The change is logged only if the bucket is replicated. */
     public static void update(Transaction tx, VersionRow row) {
@@ -32,7 +26,8 @@ public final class Exemptions {
     }
 
     public static void replicate(Transaction tx, VersionRow row) {
-        if (tx.header().followers > 0 && tx.header().state == Header.State.OPEN && areReplicated(tx.file())
+        if (tx.header().followers > 0 && tx.header().state == Header.State.OPEN
+                && !tx.replays(ReplayRule.NO_REPLICATED_EXEMPTIONS)
                 && ChangeTable.followers(tx.file()).stream()
                         .anyMatch(follower -> follower.name().equals(Section.SITE_FOLLOWER))) {
             tx.recordChange(Change.Kind.STORED, row);
@@ -41,14 +36,16 @@ public final class Exemptions {
 
     /** Merges a former primary's exemption: the later end wins. */
     static void extend(Transaction tx, VersionRow row, Instant until) {
-        if (areReplicated(tx.file()) && until.toEpochMilli() > Objects.requireNonNullElse(row.exemptUntil(), 0L)) {
+        if (!tx.replays(ReplayRule.NO_REPLICATED_EXEMPTIONS)
+                && until.toEpochMilli() > Objects.requireNonNullElse(row.exemptUntil(), 0L)) {
             update(tx, row.withExemption(tx, until));
         }
     }
 
     /** Gives a version that has just arrived the primary's exemption, and the later of both sites' reads. */
     static void applyReplicated(Transaction tx, Section.Item.Version version) {
-        if ((version.stays().isPresent() || version.lastRead().isPresent()) && areReplicated(tx.file())) {
+        if ((version.stays().isPresent() || version.lastRead().isPresent())
+                && !tx.replays(ReplayRule.NO_REPLICATED_EXEMPTIONS)) {
             VersionTable.findRowAnywhere(tx.file(), version.key(), version.version()).ifPresent(row -> {
                 VersionRow exempt = version.stays().map(until -> row.withExemption(tx, until)).orElse(row);
                 version.lastRead()

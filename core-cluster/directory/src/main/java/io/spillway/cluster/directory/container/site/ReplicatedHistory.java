@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.change.ChangeLog.Change;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.SectionHistory;
 import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.ReplayRule;
 import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.container.history.HistoryActivity;
 import io.spillway.cluster.directory.container.history.HistoryClock;
@@ -57,10 +57,8 @@ public final class ReplicatedHistory {
             this.file = file;
             this.header = header;
             this.from = from;
-            this.protection = ProtectionRow.load(file, header);
-            this.keep = header.level.isAtLeast(FormatLevel.V26)
-                    ? protection.historyLengthAt(header.lastOperationMillis)
-                    : 0;
+            this.protection = ProtectionRow.load(file);
+            this.keep = protection.historyLengthAt(header.lastOperationMillis);
         }
 
         /** Adds the events of the next change, and returns the bytes that they take. */
@@ -116,7 +114,7 @@ public final class ReplicatedHistory {
      * @return whether replaced versions must be moved into the history
      */
     static boolean applySection(Transaction tx, Section section, boolean isFullListing) {
-        if (!HistoryNotes.tableExists(tx)) {
+        if (tx.replays(ReplayRule.PLAIN_HISTORY)) {
             return false;
         }
         if (section.history().isEmpty()) {
@@ -144,7 +142,7 @@ public final class ReplicatedHistory {
     }
 
     static void demote(Transaction tx) {
-        if (HistoryNotes.tableExists(tx) && ProtectionRow.of(tx).historyLengthAt(tx.safeTime()) > 0) {
+        if (!tx.replays(ReplayRule.PLAIN_HISTORY) && ProtectionRow.of(tx).historyLengthAt(tx.safeTime()) > 0) {
             REPLICA.put(tx, 0, new Replica(tx.header().lastChange, true));
         } else {
             ProtectionRow.restartHistory(tx);
@@ -154,7 +152,7 @@ public final class ReplicatedHistory {
 
     /** Forgets the events of divergent changes, whose positions will be given again. The history then starts again. */
     static void rewind(Transaction tx, long position) {
-        if (HistoryNotes.tableExists(tx) && position < tx.header().lastChange) {
+        if (!tx.replays(ReplayRule.PLAIN_HISTORY) && position < tx.header().lastChange) {
             HistoryLog.removeAfter(tx, HistoryLog.lastUpToChange(tx.file(), position, 0));
             REPLICA.removeFrom(tx, 0);
             PURGE.removeFrom(tx, 0);
@@ -166,7 +164,7 @@ public final class ReplicatedHistory {
         if (!REPLICA.find(tx.file(), 0).equals(Optional.of(new Replica(tx.header().lastChange, true)))) {
             ProtectionRow.restartHistory(tx);
         }
-        if (HistoryNotes.tableExists(tx) && ProtectionRow.of(tx).exists()) {
+        if (!tx.replays(ReplayRule.PLAIN_HISTORY) && ProtectionRow.of(tx).exists()) {
             REPLICA.removeFrom(tx, 0);
             ProtectionRow.of(tx).inheritedUntil(tx.timeAfter(History.SHORTENING_DELAY)).store(tx);
         }

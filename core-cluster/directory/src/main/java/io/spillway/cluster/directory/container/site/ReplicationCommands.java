@@ -19,7 +19,6 @@ import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.event.NotificationRule;
 import io.spillway.cluster.api.format.FormatFeature;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.transition.GarbageNote;
@@ -40,14 +39,13 @@ import io.spillway.cluster.directory.StreamCommand.StartWriting;
 import io.spillway.cluster.directory.StreamCommand.StopWriting;
 import io.spillway.cluster.directory.StreamCommand.TakeLate;
 import io.spillway.cluster.directory.StreamCommand.TakeSection;
-import io.spillway.cluster.directory.container.ContainerSchema;
 import io.spillway.cluster.directory.container.Header;
 import io.spillway.cluster.directory.container.Ids;
 import io.spillway.cluster.directory.container.KeyRange;
+import io.spillway.cluster.directory.container.ReplayRule;
 import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.container.history.HistoryBatches;
 import io.spillway.cluster.directory.container.history.HistoryLog;
-import io.spillway.cluster.directory.container.history.HistoryNotes;
 import io.spillway.cluster.directory.container.history.VersionGaps;
 import io.spillway.cluster.directory.container.location.GarbageTable;
 import io.spillway.cluster.directory.container.location.MetachunkTable;
@@ -231,7 +229,7 @@ public final class ReplicationCommands {
             case Item.Gone _ -> remove(held);
             case Item.Marker marker -> {
                 if (held.filter(row -> row.version().equals(marker.version())).isEmpty() && remove(held)) {
-                    if (!HistoryNotes.tableExists(tx)
+                    if (tx.replays(ReplayRule.PLAIN_HISTORY)
                             || ExpiredTable.restoreAsNoncurrent(tx, marker.key(), marker.version()).isEmpty()) {
                         NoncurrentTable.insertMarker(tx, marker);
                     }
@@ -352,7 +350,7 @@ public final class ReplicationCommands {
     private VersionRow replaceBytes(Item.Version version, VersionRow row) {
         if (row.value().placement() != Placement.LOCAL) {
             // After a recall at the other site, a restore without the volumes can still read the pack.
-            Optional<GarbageNote.WayBack> wayBack = version.pointer().isEmpty() && HistoryNotes.tableExists(tx)
+            Optional<GarbageNote.WayBack> wayBack = version.pointer().isEmpty() && !tx.replays(ReplayRule.PLAIN_HISTORY)
                     ? Optional.of(Relocation.previousLocation(tx, row, VersionTable.loadVersion(tx.file(),
                             row).storageClass()))
                     : Optional.empty();
@@ -447,7 +445,7 @@ public final class ReplicationCommands {
         held.ifPresent(row -> {
             if (history.isPresent()) {
                 HistoryBatches.setAsideReplica(tx, row, history.get());
-            } else if (HistoryNotes.tableExists(tx)) {
+            } else if (!tx.replays(ReplayRule.PLAIN_HISTORY)) {
                 // A late version that arrives after the promotion overwrites this one, as a client would.
                 HistoryBatches.retireOverwritten(tx, row, graces);
             } else {
@@ -532,8 +530,7 @@ public final class ReplicationCommands {
             PeerProgressTable.clear(tx);
             ChangeTable.removeFollower(tx, Section.SINCE_FAILOVER_FOLLOWER);
             // The other site may have been the primary for days, so only its sections tell how complete this one is.
-            long complete = header.level.isAtLeast(FormatLevel.V25) ? 0 : header.lastOperationMillis;
-            new ReplicationProgressRow(header.lastChange, true, null, 0, complete).store(tx);
+            new ReplicationProgressRow(header.lastChange, true, null, 0, 0).store(tx);
         }
         return new Outcome.Stands(ReplicationProgressRow.progress(tx.file(), header));
     }
@@ -623,11 +620,9 @@ public final class ReplicationCommands {
         DeferredSections.discard(tx);
         ReplicatedHistory.promote(tx);
         VersionGaps.notePromotion(tx);
-        if (ContainerSchema.FORMAT.levelOf(tx.file()).isAtLeast(FormatLevel.V24)) {
-            // What the other site has imported is older than this site's last policy run, so the next run has to be a
-            // full one.
-            ReviewTable.clear(tx.file());
-        }
+        // What the other site has imported is older than this site's last policy run, so the next run has to be a
+        // full one.
+        ReviewTable.clear(tx.file());
         EpochTable.nextEpoch(tx.file(), new Epoch(Math.max(command.epoch(), epochs.getLast().number() + 1),
                 command.site(), header.lastChange + 1));
         Set<String> followers = NotificationTable.load(tx.file()).stream().map(NotificationRule::followerName)

@@ -247,7 +247,7 @@ public final class SectionBuilder {
         Instant complete = Instant
                 .ofEpochMilli(to == header.lastChange ? header.lastOperationMillis : ChangeTable.timeOf(file, to));
         // A former primary may have changed its settings alone.
-        boolean rejoins = !request.there().epochs().equals(epochs) && DivergentTable.tableExists(file);
+        boolean rejoins = !request.there().epochs().equals(epochs);
         return new Section(epochs, from, to, complete, stretch,
                 rejoins ? Optional.of(SlotExporter.loadBucketSettings(file, header)) : settings, items,
                 renamed.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(renamed.values())), omitsAfter,

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
@@ -17,7 +16,10 @@ import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.cluster.directory.container.Ids;
 import io.spillway.cluster.directory.container.version.VersionTable.Extras;
 
-/** Encodes a version's attributes. From level 26, those of an imported file take less than half the bytes of CBOR. */
+/**
+ * Encodes a version's attributes. Those of an imported file take less than half the bytes of CBOR, which rows from before
+ * level 26 still have.
+ */
 public final class ExtrasCodec {
     /** No CBOR map begins with this byte. */
     private static final byte COMPACT_FORMAT_MARKER = 1;
@@ -34,10 +36,7 @@ public final class ExtrasCodec {
 
     private ExtrasCodec() {}
 
-    public static byte[] encode(Extras extras, FormatLevel level) {
-        if (!level.isAtLeast(FormatLevel.V26)) {
-            return Cbor.encode(extras);
-        }
+    public static byte[] encode(Extras extras) {
         var out = new ByteArrayOutputStream(256);
         out.write(COMPACT_FORMAT_MARKER);
         writePairs(out, extras.attributes().headers());

@@ -6,10 +6,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.FileTimes;
 import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.container.ContainerSchema;
 import io.spillway.cluster.directory.container.Ids;
 import io.spillway.cluster.directory.container.KeyRange;
 import io.spillway.cluster.directory.container.Transaction;
@@ -19,7 +17,7 @@ import io.spillway.cluster.directory.sqlite.RowWrite;
 /**
  * The index of {@link FileTimes}: a row for each current version whose metadata names another time than the one it was
  * created with. It only narrows the search for candidates, each of which is then judged by its metadata. So a file
- * whose index is missing (below level 24) or not filled yet gives the same results, by reading more.
+ * whose index is not filled yet gives the same results, by reading more.
  */
 public final class FileTimeTable {
     /** The file time of version {@code v} in SQL; only where {@link #isComplete}. */
@@ -32,7 +30,7 @@ public final class FileTimeTable {
     private FileTimeTable() {}
 
     public static boolean isComplete(Database file) {
-        return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24) && backfillPosition(file).isEmpty();
+        return backfillPosition(file).isEmpty();
     }
 
     /** Returns the last indexed key, or empty if the backfill is complete. */
@@ -43,22 +41,20 @@ public final class FileTimeTable {
 
     /** Indexes a current version that is new or has new metadata. */
     static void insert(Transaction tx, VersionRow version, Map<String, String> metadata) {
-        if (tx.header().level.isAtLeast(FormatLevel.V24)) {
-            FileTimes.mtime(metadata).map(Instant::toEpochMilli).filter(time -> time != version.created())
-                    .ifPresent(time -> tx.file().write(REPLACE, version.rawId(),
-                            version.keyBytes(), time));
-        }
+        FileTimes.mtime(metadata).map(Instant::toEpochMilli).filter(time -> time != version.created())
+                .ifPresent(time -> tx.file().write(REPLACE, version.rawId(),
+                        version.keyBytes(), time));
     }
 
     /** Indexes a version that has become current, from its stored metadata. */
     static void insert(Transaction tx, VersionRow version) {
-        if (version.value().attributes() != 0 && tx.header().level.isAtLeast(FormatLevel.V24)) {
+        if (version.value().attributes() != 0) {
             insert(tx, version, VersionTable.loadUserMetadata(tx.file(), version));
         }
     }
 
     static void delete(Transaction tx, VersionRow version) {
-        if (version.value().attributes() != 0 && tx.header().level.isAtLeast(FormatLevel.V24)) {
+        if (version.value().attributes() != 0) {
             tx.file().update("DELETE FROM file_time WHERE version=?", version.rawId());
         }
     }

@@ -5,7 +5,6 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.Origin;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
@@ -14,7 +13,6 @@ import io.spillway.cluster.directory.ObjectCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.Section;
-import io.spillway.cluster.directory.container.ContainerSchema;
 import io.spillway.cluster.directory.container.Ids;
 import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.container.history.HistoryBatches;
@@ -89,24 +87,19 @@ public final class Renames {
     }
 
     public static void saveKeys(Transaction tx, VersionId version, Keys keys) {
-        if (tx.header().level.isAtLeast(FormatLevel.V24)) {
-            tx.file().updateChecked("REPLACE INTO renamed VALUES (?,?,?,?)", Ids.toBytes(version), keys.origin.utf8(),
-                    keys.present.utf8());
-        }
+        tx.file().updateChecked("REPLACE INTO renamed VALUES (?,?,?,?)", Ids.toBytes(version), keys.origin.utf8(),
+                keys.present.utf8());
     }
 
     static void deleteKeys(Transaction tx, byte[] version) {
-        if (tx.header().level.isAtLeast(FormatLevel.V24)) {
-            tx.file().update("DELETE FROM renamed WHERE version=?", version);
-        }
+        tx.file().update("DELETE FROM renamed WHERE version=?", version);
     }
 
     public static boolean hasRenames(Database file) {
-        return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24)
-                && file.queryFirst("SELECT 1 FROM renamed LIMIT 1", _ -> true).isPresent();
+        return file.queryFirst("SELECT 1 FROM renamed LIMIT 1", _ -> true).isPresent();
     }
 
-    /** Returns the original and current keys of a renamed version. The file must be at level 24 or higher. */
+    /** Returns the original and current keys of a renamed version.  */
     public static Optional<Keys> find(Database file, VersionId version) {
         return file.queryFirst("SELECT version, origin, key, crc FROM renamed WHERE version=?", row -> {
             row.startChecksum();

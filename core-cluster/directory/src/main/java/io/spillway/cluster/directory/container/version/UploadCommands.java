@@ -13,7 +13,6 @@ import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.digest.Digests;
 import io.spillway.cluster.api.encryption.Envelope;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
@@ -32,6 +31,7 @@ import io.spillway.cluster.directory.ObjectHead;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.ReplayRule;
 import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.container.location.MetachunkTable;
 import io.spillway.cluster.directory.container.version.UploadTable.Part;
@@ -140,7 +140,7 @@ public final class UploadCommands {
                 Envelope.of(head.attributes())
                         .map(envelope -> envelope
                                 .withNonces(chosen.stream().map(Part::nonce).collect(Collectors.joining()))));
-        ObjectAttributes attributes = command.checksums().isEmpty() || !tx.header().level.isAtLeast(FormatLevel.V24)
+        ObjectAttributes attributes = command.checksums().isEmpty() || tx.replays(ReplayRule.NO_PART_CHECKSUMS)
                 ? sealed
                 : StoredPartChecksums.add(sealed,
                         chosen.stream().flatMap(part -> part.checksums().stream()).toList());

@@ -377,7 +377,7 @@ public final class VersionTable {
         if (extras.equals(Extras.NONE)) {
             return 0;
         }
-        byte[] value = ExtrasCodec.encode(extras, tx.header().level);
+        byte[] value = ExtrasCodec.encode(extras);
         tx.file().write(INSERT_ATTRIBUTES, version, value);
         return tx.file().checksumOf(value);
     }

@@ -12,7 +12,6 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatFeature;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableBackupException;
@@ -70,7 +69,7 @@ public final class DirectoryBackups implements ContainerBackups, NamespaceBackup
         Optional<Long> mark = since.isPresent() && router.withFile(container, BackupIncrement::isTracked)
                 ? since
                 : Optional.empty();
-        if (mark.isEmpty() && router.level().isAtLeast(FormatLevel.V24)
+        if (mark.isEmpty()
                 && router.read(container, ContainerReads::copyBytes) > MIN_INCREMENTAL_BYTES) {
             Outcome.Applied _ = router.propose(new UpkeepCommand.StartJournal(container)).applied();
         }
@@ -89,9 +88,7 @@ public final class DirectoryBackups implements ContainerBackups, NamespaceBackup
 
     @Override
     public long unpackedInlineBytes(ContainerRef container) throws ObjectStoreException {
-        return router.level().isAtLeast(FormatLevel.V26)
-                ? router.read(container, ContainerReads::unpackedInlineBytes)
-                : 0;
+        return router.read(container, ContainerReads::unpackedInlineBytes);
     }
 
     @Override
@@ -119,10 +116,10 @@ public final class DirectoryBackups implements ContainerBackups, NamespaceBackup
     private Kind write(ContainerRef container, Path file, Optional<Long> since, InlineObjects inline, long needed,
             long free) throws ObjectStoreException, IOException {
         // The estimate includes the inline objects, so it says nothing of a copy without them.
-        boolean mayBeLess = inline instanceof InlineObjects.None && router.level().isAtLeast(FormatLevel.V25);
+        boolean mayBeLess = inline instanceof InlineObjects.None;
         long room = free / (inline instanceof InlineObjects.Unheld ? 2 : 1);
-        // From level 26 on the estimate is the whole file, of which the logs and indexes are not copied.
-        long least = router.level().isAtLeast(FormatLevel.V26) ? needed / 2 : needed;
+        // The estimate is the whole file, of which the logs and indexes are not copied.
+        long least = needed / 2;
         if (least > room && !mayBeLess) {
             throw insufficientSpace(needed, room, file);
         }
@@ -158,7 +155,7 @@ public final class DirectoryBackups implements ContainerBackups, NamespaceBackup
     private BackupFile finishAndVerify(ContainerRef container, Path copy, Kind kind, InlineObjects inline,
             Optional<String> target)
             throws ObjectStoreException, IOException {
-        boolean compact = kind != Kind.FULL && router.level().isAtLeast(FormatLevel.V26);
+        boolean compact = kind != Kind.FULL;
         try {
             if (compact && target.isPresent() && !(inline instanceof InlineObjects.None)) {
                 InlineBodies.omitMoved(copy, target.get());
@@ -208,7 +205,7 @@ public final class DirectoryBackups implements ContainerBackups, NamespaceBackup
     public void recordBackup(ContainerRef container, RemoteObject backup, long sequence, Optional<Chain> chain)
             throws ObjectStoreException {
         Outcome.Applied _ = router.propose(new RecordBackup(container, backup, sequence,
-                chain.filter(_ -> router.level().isAtLeast(FormatLevel.V24)))).applied();
+                chain)).applied();
     }
 
     @Override

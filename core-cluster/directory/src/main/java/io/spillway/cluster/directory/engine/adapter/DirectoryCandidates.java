@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
@@ -249,9 +248,6 @@ public final class DirectoryCandidates implements Candidates {
     @Override
     public List<Candidate> manifests(ContainerRef container, String prefix, Optional<ObjectKey> after,
             Optional<Instant> changedSince) throws ObjectStoreException {
-        // During a rolling upgrade, the leader of the bucket's group may not know this query.
-        return router.soleGroup().isEmpty() && !router.level().isAtLeast(FormatLevel.V26)
-                ? List.of()
-                : router.scan(container, reads -> reads.manifests(prefix, after, changedSince));
+        return router.scan(container, reads -> reads.manifests(prefix, after, changedSince));
     }
 }

@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.history.LaterWrites;
 import io.spillway.cluster.api.history.ProtectionQueue;
@@ -84,23 +83,17 @@ public final class DirectoryHistory implements History, ProtectionQueue, LaterWr
         return ((Outcome.RolledBack) apply(new HistoryCommand.RollBack(bucket, moment, position, keys.stream()
                 .map(key -> new HistoryCommand.RollBack.Key(key,
                         VersionId.next(router.clock().millis(), ThreadLocalRandom.current())))
-                .toList(), Optional.of(job).filter(_ -> supportsHistoryNotes())))).steps();
-    }
-
-    private boolean supportsHistoryNotes() {
-        return router.level().isAtLeast(FormatLevel.V26);
+                .toList(), Optional.of(job)))).steps();
     }
 
     @Override
     public Changed changedBy(ContainerRef bucket, String job, long position) throws ObjectStoreException {
-        return supportsHistoryNotes()
-                ? router.read(bucket, reads -> reads.changedByRollback(job, position))
-                : Changed.NONE;
+        return router.read(bucket, reads -> reads.changedByRollback(job, position));
     }
 
     @Override
     public void correctTimes(ContainerRef bucket) throws ObjectStoreException {
-        if (supportsHistoryNotes() && router.read(bucket, reads -> reads.isHistoryAhead(router.time().commitTime()))) {
+        if (router.read(bucket, reads -> reads.isHistoryAhead(router.time().commitTime()))) {
             apply(new HistoryCommand.CorrectHistoryTimes(bucket));
         }
     }
@@ -108,7 +101,7 @@ public final class DirectoryHistory implements History, ProtectionQueue, LaterWr
     @Override
     public Optional<UncertainPeriod> findUncertainPeriod(ContainerRef bucket, Instant moment)
             throws ObjectStoreException {
-        List<ClockFault> faults = supportsHistoryNotes() ? router.read(bucket, ContainerReads::clockFaults) : List.of();
+        List<ClockFault> faults = router.read(bucket, ContainerReads::clockFaults);
         return faults.stream().filter(fault -> fault.makesTimeAmbiguous(moment.toEpochMilli())).findFirst()
                 .map(fault -> new UncertainPeriod(Instant.ofEpochMilli(fault.earliest() - 1),
                         Instant.ofEpochMilli(fault.latest())));
@@ -116,7 +109,7 @@ public final class DirectoryHistory implements History, ProtectionQueue, LaterWr
 
     @Override
     public Optional<Waves> waves(ContainerRef bucket) throws ObjectStoreException {
-        return supportsHistoryNotes() ? Optional.of(router.read(bucket, ContainerReads::waves)) : Optional.empty();
+        return Optional.of(router.read(bucket, ContainerReads::waves));
     }
 
     @Override

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -263,9 +262,7 @@ public final class DirectoryTransitions implements Transitions {
 
     @Override
     public Optional<TierTotals> totals(ContainerRef container) throws ObjectStoreException {
-        if (!router.level().isAtLeast(FormatLevel.V26)) {
-            return Optional.empty();
-        }
+
         Optional<TierTotals> totals = router.read(container, ContainerReads::tierTotals);
         for (int page = 0; totals.isEmpty() && page < MAX_FILL_PAGES
                 && router.read(container, ContainerReads::tierTotalsNeedFill)
@@ -277,9 +274,7 @@ public final class DirectoryTransitions implements Transitions {
 
     @Override
     public List<Cohort> openCohorts(ContainerRef container, long after, int limit) throws ObjectStoreException {
-        return router.level().isAtLeast(FormatLevel.V26)
-                ? router.read(container, reads -> reads.openCohorts(after, limit))
-                : cohorts(container, after, limit);
+        return router.read(container, reads -> reads.openCohorts(after, limit));
     }
 
     @Override

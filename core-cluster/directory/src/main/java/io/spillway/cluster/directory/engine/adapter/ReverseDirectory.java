@@ -24,7 +24,7 @@ public final class ReverseDirectory {
     }
 
     /**
-     * Returns a container's holdings, or empty if its index is incomplete: below format level 24, and for a while after
+     * Returns a container's holdings, or empty if its index is incomplete, as it is for a while after
      * an upgrade or a restore.
      */
     public Optional<List<Holding>> holdings(ContainerRef container) throws ObjectStoreException {

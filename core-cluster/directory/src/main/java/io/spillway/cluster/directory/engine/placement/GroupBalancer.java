@@ -10,7 +10,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.routing.RootView;
 import io.spillway.cluster.directory.topology.GroupMap;
@@ -47,7 +46,7 @@ public final class GroupBalancer {
     }
 
     public void run() {
-        if (!root.leads() || !root.namespace().level().isAtLeast(FormatLevel.V24)
+        if (!root.leads()
                 || groups.fitsRoot(groups.nodes().size())) {
             missingSince.clear();
 

@@ -19,7 +19,6 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -235,13 +234,10 @@ public final class Groups {
     public synchronized boolean admitNode(Node node, String replaced) throws IOException {
         GroupMap stored = root.map();
         GroupMap next = map().withoutNode(GroupMap.nodeOf(replaced)).with(node);
-        boolean possible = router.level().isAtLeast(FormatLevel.V24);
-        if (node.storageOnly() && (!possible || next.nodes().stream().allMatch(Node::storageOnly))) {
-            throw new RefusedCall(RefusedCall.FORBIDDEN, possible
-                    ? "at least one node must hold metadata; set cluster.role=auto"
-                    : "cluster.role=storage needs format level 24; run: spillway cluster upgrade finish");
+        if (node.storageOnly() && next.nodes().stream().allMatch(Node::storageOnly)) {
+            throw new RefusedCall(RefusedCall.FORBIDDEN, "at least one node must hold metadata; set cluster.role=auto");
         }
-        if (!possible || !node.storageOnly() && fitsRoot(next.nodes().size())) {
+        if (!node.storageOnly() && fitsRoot(next.nodes().size())) {
             return false;
         }
         if (next.nodes().size() > GroupMap.MAX_NODES) {

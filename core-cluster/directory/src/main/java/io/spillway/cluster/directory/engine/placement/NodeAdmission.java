@@ -11,6 +11,7 @@ import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.directory.engine.port.MemberDirectory;
 import io.spillway.cluster.directory.engine.recovery.CopySources;
 import io.spillway.cluster.directory.engine.recovery.DirectoryCopy;
+import io.spillway.cluster.directory.engine.recovery.DirectoryMigration;
 import io.spillway.cluster.directory.engine.recovery.OtherMembers;
 import io.spillway.cluster.directory.engine.replica.GroupFolders;
 import io.spillway.cluster.directory.engine.routing.GroupService;
@@ -20,7 +21,6 @@ import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.directory.topology.GroupMap.Node;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.NodeClient;
-import io.spillway.cluster.link.RefusedCall;
 
 /** A node's side of its entry in the group map. */
 public final class NodeAdmission {
@@ -37,15 +37,8 @@ public final class NodeAdmission {
                 }
             });
             new CopySources(others, nodes, () -> true).retry("Joining the cluster", () -> {
-                try {
-                    if (leader.admit(joining.node(), replaced)) {
-                        folders.writeSeeds(nodes);
-                    }
-                } catch (RefusedCall e) {
-                    // A format 23 leader has no group map.
-                    if (e.status() != RefusedCall.NOT_FOUND) {
-                        throw e;
-                    }
+                if (leader.admit(joining.node(), replaced)) {
+                    folders.writeSeeds(nodes);
                 }
             });
             return !folders.seeds().isEmpty();
@@ -86,6 +79,7 @@ public final class NodeAdmission {
      */
     public static void prepareJoin(Path folder, GroupMember joining, List<NodeAddress> nodes, String replaced)
             throws IOException {
+        new DirectoryMigration(folder).requireJoinable(joining, nodes);
         if (!requestAdmission(new GroupFolders(folder), joining, nodes, replaced)) {
             copyMetadata(folder, joining, nodes);
         }

@@ -133,10 +133,7 @@ public final class CopySources {
         } catch (IOException e) {
             failure = e;
         }
-        // A leader at format 23 does not know the route.
-        if (isRefusal(failure, RefusedCall.NOT_FOUND)) {
-            return true;
-        }
+
         DiscardedLog discarded = DiscardedLog.read(log);
         for (NodeAddress member : members) {
             follower = Optional.of(new Follower(member, discarded));
@@ -187,7 +184,7 @@ public final class CopySources {
      *
      * @param applied the entry that the file must have reached
      * @param have the last entry that changed the file which is there already
-     * @throws RefusedCall with GONE if the copy must do without the file, with NOT_FOUND from a leader at format 23
+     * @throws RefusedCall with GONE if the copy must do without the file
      */
     public void fetch(String name, long applied, OptionalLong have, Path file) throws IOException {
         String path = DirectoryService.SNAPSHOT_PATH + "?file=" + name + "&applied=" + applied

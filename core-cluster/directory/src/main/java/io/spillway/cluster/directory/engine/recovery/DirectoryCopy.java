@@ -85,16 +85,7 @@ public final class DirectoryCopy {
     public void run() throws IOException {
         finishInstall(folder);
         sources.renewLease();
-        try {
-            install(folder, fetchAll());
-        } catch (RefusedCall e) {
-            if (e.status() != RefusedCall.NOT_FOUND) {
-                throw e;
-            }
-            try (NodeClient.StreamedResponse copy = sources.askLeader(DirectoryService.COPY_PATH)) {
-                Format23Copy.receive(copy.body(), folder);
-            }
-        }
+        install(folder, fetchAll());
     }
 
     private LogPosition fetchAll() throws IOException {

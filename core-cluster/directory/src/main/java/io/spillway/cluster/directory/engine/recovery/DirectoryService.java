@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -19,7 +18,6 @@ import io.spillway.cluster.directory.engine.ContainerCreation;
 import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.directory.engine.placement.Groups;
 import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
-import io.spillway.cluster.directory.engine.replica.Flusher;
 import io.spillway.cluster.directory.engine.replica.GroupFiles;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
@@ -34,8 +32,6 @@ public final class DirectoryService implements NodeCall.Service {
     public static final String READ_INDEX = PATH + "read-index";
     public static final String PROPOSE_PATH = PATH + "propose";
     public static final String CONTAINER_PATH = PATH + "container";
-    public static final String COPY_PATH = PATH + "copy";
-    static final String FILE_PATH = PATH + "file";
     static final String JOIN_PATH = PATH + "join";
     public static final String MEMBER_PATH = PATH + "member";
     static final String HOLD_PATH = PATH + "hold";
@@ -125,8 +121,7 @@ public final class DirectoryService implements NodeCall.Service {
             }
             case CONTAINER_PATH ->
                 call.respond(200, CommandCodec.encode(containers.begin(readOperation(call).command())));
-            case COPY_PATH -> sendFormat23Copy(call);
-            case FILE_PATH -> sendFormat23File(call);
+
             case JOIN_PATH -> join(call);
             case MEMBER_PATH -> call.respond(200, Boolean.toString(groups.isListed(leaseHolderOf(call)))
                     .getBytes(StandardCharsets.US_ASCII));
@@ -210,23 +205,6 @@ public final class DirectoryService implements NodeCall.Service {
         if (group.appliedIndex() < applied && !group.awaitApplied(applied, requestedTimeout(call))) {
             throw new RefusedCall(RefusedCall.BUSY, "this node has not applied entry " + applied + " yet");
         }
-    }
-
-    private void sendFormat23Copy(NodeCall call) throws IOException {
-        String holder = UUID.randomUUID().toString();
-        Flusher flusher = group.flusher();
-        try {
-            Format23Copy.send(group.settings().folder(), group.files(), flusher.leaseLog(holder, UNTIL_RELEASED),
-                    call.respond());
-        } finally {
-            LogPosition _ = flusher.leaseLog(holder, LOG_RETENTION_LEASE);
-        }
-    }
-
-    private void sendFormat23File(NodeCall call) throws IOException {
-        requireApplied(call);
-        Format23Copy.sendOne(group.settings().folder(),
-                group.files().snapshot(new ContainerRef(call.parameter("ref").orElse(""))), call.respond());
     }
 
     /** Adds a node that has a copy of the directory, in place of another one if that is named. */

@@ -14,7 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.change.Origin;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.FileCommand;
@@ -29,7 +28,6 @@ import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
 import io.spillway.cluster.directory.engine.replica.GroupApplier;
 import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.link.NodeAddress;
-import io.spillway.cluster.link.RefusedCall;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -227,11 +225,7 @@ public final class FileRepairs implements GroupApplier.DamageHandler {
                 found = found == FileAvailability.UNKNOWN || Arrays.equals(own, answer)
                         ? found
                         : FileAvailability.DAMAGED;
-            } catch (IOException e) {
-                // A member at format 23 rejects the request, and may well have the file.
-                if (e instanceof RefusedCall && !group.level().isAtLeast(FormatLevel.V24)) {
-                    return FileAvailability.SOME;
-                }
+            } catch (IOException _) {
                 found = FileAvailability.UNKNOWN;
             }
         }

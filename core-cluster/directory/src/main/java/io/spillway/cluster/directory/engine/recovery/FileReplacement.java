@@ -18,8 +18,6 @@ import io.spillway.cluster.directory.engine.replica.Flusher;
 import io.spillway.cluster.directory.engine.replica.GroupApplier;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.sqlite.Database;
-import io.spillway.cluster.link.NodeClient;
-import io.spillway.cluster.link.RefusedCall;
 /**
  * Replaces one bucket's file by another member's. Other buckets go on during the transfer. The new file then catches up
  * from the Raft log, and only its last few entries delay the applier.
@@ -69,17 +67,7 @@ final class FileReplacement {
     private void fetch() throws IOException {
         CopySources sources = new CopySources(group.others().orElseThrow(),
                 group.members().stream().map(GroupMember::addressOf).toList(), this::proceed);
-        try {
-            sources.fetch(ref.value(), reachedIndex, OptionalLong.empty(), file);
-        } catch (RefusedCall e) {
-            if (e.status() != RefusedCall.NOT_FOUND) {
-                throw e;
-            }
-            try (NodeClient.StreamedResponse copy = sources
-                    .askLeader(DirectoryService.FILE_PATH + "?ref=" + ref + "&patience=5000&applied=" + reachedIndex)) {
-                Files.copy(copy.body(), file);
-            }
-        }
+        sources.fetch(ref.value(), reachedIndex, OptionalLong.empty(), file);
     }
 
     /** A member that is elected during the transfer steps down, since it cannot answer writes to the bucket. */

@@ -62,7 +62,7 @@ public final class OtherMembers implements AutoCloseable {
         return member && address.equals(self.address());
     }
 
-    /** Addresses a path to this group. Format 23 knows only the root, and no parameter for it. */
+    /** Addresses a path to this group. A path without the parameter is for the root. */
     public String withGroupParameter(String path) {
         return group == GroupMap.ROOT_GROUP ? path : path + (path.contains("?") ? "&" : "?") + "group=" + group;
     }

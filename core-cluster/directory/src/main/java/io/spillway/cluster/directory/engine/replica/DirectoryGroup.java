@@ -258,8 +258,7 @@ public final class DirectoryGroup implements AutoCloseable {
     }
 
     public void awaitCurrent(ReadBarrier.Scope scope) throws ObjectStoreException.Unavailable {
-        // A format 23 leader has no route for the read index.
-        if (level().isAtLeast(FormatLevel.V24) && barrier.isCaughtUpWithLeader(running.log, scope)) {
+        if (barrier.isCaughtUpWithLeader(running.log, scope)) {
             return;
         }
         try {

@@ -58,7 +58,7 @@ public record GroupFolders(Path root) {
         write(group + ".member", label.name + " " + label.generation + "\n");
     }
 
-    List<Integer> labelled() throws IOException {
+    public List<Integer> labelled() throws IOException {
         try (Stream<Path> files = Files.list(Files.createDirectories(groups()))) {
             return files.map(file -> LABEL_PATTERN.matcher(String.valueOf(file.getFileName()))).filter(Matcher::matches)
                     .map(name -> Integer.valueOf(name.group(1))).toList();

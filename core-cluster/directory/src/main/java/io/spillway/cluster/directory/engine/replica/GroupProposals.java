@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.Command;
@@ -51,8 +52,9 @@ public record GroupProposals(DirectoryGroup group) {
             return new Outcome.Refused(new Refusal.Busy(UnfinishedBuckets.MESSAGE));
         }
         FormatLevel level = group.level();
-        if (!level.isAtLeast(command.minimumLevel())) {
-            return new Outcome.Refused(new Refusal.LevelTooLow(command.minimumLevel().number()));
+        Optional<FormatFeature> needed = command.requiredFeature();
+        if (needed.isPresent() && !level.has(needed.get())) {
+            return new Outcome.Refused(new Refusal.LevelTooLow(needed.get().level().number()));
         }
         Operation stamped = group.time().newTimestampedOperation(id, origin, command).withLevel(level);
         byte[] operation = CommandCodec.encode(stamped);
