@@ -40,7 +40,7 @@ record PairStatusReader(SiteContext siteContext, SiteRoles roles, Replicator rep
         List<String> troubles = new ArrayList<>();
         Site site = roles.effectiveSite().orElseThrow();
         Optional<String> silent = outageAlarm.currentOutage(site).map(since -> "site " + site.name() + " " + since);
-        roles.divergence().or(roles::splitBrain).or(() -> silent).or(() -> roundProblem)
+        roles.divergence().or(roles::splitBrain).or(() -> silent).or(roles::outdatedPeer).or(() -> roundProblem)
                 .ifPresent(troubles::add);
         for (ContainerEntry container : replicator.replicatedBuckets().containers()) {
             String name = container.name().value();

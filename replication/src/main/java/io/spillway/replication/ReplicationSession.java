@@ -53,6 +53,7 @@ import io.spillway.replication.status.VerificationReport;
 import io.spillway.replication.stream.ChangeReceiver;
 import io.spillway.replication.stream.ChangeSender;
 import io.spillway.replication.stream.FunctionSync;
+import io.spillway.replication.stream.PeerLevel;
 import io.spillway.replication.stream.PointerVerifier;
 import io.spillway.replication.stream.Replicator;
 import io.spillway.replication.stream.StoredRules;
@@ -69,7 +70,6 @@ import org.slf4j.LoggerFactory;
 /** The session between two paired sites: heartbeats, the primary's change stream, and role changes. */
 final class ReplicationSession implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationSession.class);
-    private static final String REQUEST_PATH = PeerCall.PREFIX + "say";
     private static final String POLL_PATH = PeerCall.PREFIX + "listen";
     private static final String BULK_POLL_PATH = PeerCall.PREFIX + "fetch";
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
@@ -92,6 +92,7 @@ final class ReplicationSession implements AutoCloseable {
     private final SettingsSync settings;
     private final TargetClaims claims;
     private final SiteTimeline timeline;
+    private final PeerLevel peerLevel;
     private final DivergentWrites leftBehind;
     private final PeerOutageAlarm outageAlarm;
     private final SiteAlarms alarms;
@@ -126,7 +127,9 @@ final class ReplicationSession implements AutoCloseable {
                 .map(peer -> new BulkPollers(peer, PeerCall.path(BULK_POLL_PATH, siteContext.namespace()),
                         this::handleRequest, threads));
         this.timeline = new SiteTimeline(siteContext);
-        Link link = timeline.guard(peerClient.isPresent() ? said -> call(said, timeouts.answer()) : bulk);
+        this.peerLevel = new PeerLevel(siteContext);
+        Link link = timeline
+                .guard(peerLevel.guard(peerClient.isPresent() ? said -> call(said, timeouts.answer()) : bulk));
         siteContext.node().arriving().discardUncommitted(container -> !siteContext.isForeign(container));
         this.receiver = new ChangeReceiver(siteContext.namespace(), siteContext.node(), siteContext.keys(),
                 new PointerVerifier(siteContext.targets().chunks(), threads), siteContext.targets());
@@ -135,8 +138,8 @@ final class ReplicationSession implements AutoCloseable {
         this.claims = new TargetClaims(siteContext, replica);
         this.replicator = new Replicator(siteContext, link, receiver, settings, timeouts, threads);
         this.leftBehind = new DivergentWrites(siteContext, this::sendAfterSettings, replicator::hasPeerRolledBack);
-        this.roles = new SiteRoles(siteContext, site, replicator, leftBehind, claims, timeline, timeouts.silence(),
-                confirmationTimeout);
+        this.roles = new SiteRoles(siteContext, site, replicator, leftBehind, claims, timeline, peerLevel,
+                timeouts.silence(), confirmationTimeout);
         this.link = link;
         this.copies = new RetainedReplicas(siteContext, link, roles, replicator);
         this.drill = new FailoverDrill(siteContext, replica, threads);
@@ -172,10 +175,7 @@ final class ReplicationSession implements AutoCloseable {
     }
 
     private Response call(SiteRequest said, Duration timeout) throws IOException {
-        Response answer = MessageFormat.decode(
-                peerClient.orElseThrow().call(PeerCall.path(REQUEST_PATH, siteContext.namespace()), timeout,
-                        MessageFormat.encode(said)),
-                Response.class);
+        Response answer = peerClient.orElseThrow().request(siteContext.namespace(), timeout, said);
         roles.recordContact();
         return answer;
     }
@@ -270,7 +270,8 @@ final class ReplicationSession implements AutoCloseable {
         }
         roles.recordContact();
         return switch (PeerCall.operation(path)) {
-            case REQUEST_PATH -> MessageFormat.encode(handleRequest(MessageFormat.decode(message, SiteRequest.class)));
+            case PeerCall.REQUEST ->
+                MessageFormat.encode(handleRequest(MessageFormat.decode(message, SiteRequest.class)));
             case BULK_POLL_PATH -> bulk.handlePoll(message);
             case POLL_PATH -> {
                 roles.markPeerSecondary();
@@ -318,6 +319,10 @@ final class ReplicationSession implements AutoCloseable {
 
     private Response handleRequest(SiteRequest said) {
         try {
+            Optional<String> refusal = peerLevel.screen(said);
+            if (refusal.isPresent()) {
+                return new Message.Failed(refusal.get());
+            }
             return switch (said) {
                 case Message.Heartbeat beat -> roles.handle(beat);
                 case Message.OfferPrimaryRole offer -> roles.handle(offer);

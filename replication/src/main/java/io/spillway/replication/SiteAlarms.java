@@ -45,6 +45,7 @@ final class SiteAlarms {
     private Instant lastCleanup;
     /** When the secondary last refused no bucket. */
     private Instant allAcceptedAt;
+    private boolean peerWasOutdated;
 
     SiteAlarms(SiteContext siteContext, SiteRoles roles, Replicator replicator, DivergentWrites leftBehind,
             SettingsSync settings, PeerOutageAlarm outageAlarm) {
@@ -98,16 +99,24 @@ final class SiteAlarms {
         checkRefusedBuckets(site, rpoCutoff);
         settings.problem().ifPresentOrElse(problem -> alarms.raise(settingsSubject(site), problem),
                 () -> alarms.clear(settingsSubject(site)));
+        checkPeer(site, rpoCutoff);
         if (startedAt.isBefore(rpoCutoff)) {
-            checkPeer(site, rpoCutoff);
             checkLateObjects(site, rpoCutoff);
         }
     }
 
+    /** An outage and a lag get the RPO to pass. An outdated peer is reported at once, because it needs an operator. */
     private void checkPeer(Site site, Instant rpoCutoff) {
         Optional<String> silent = outageAlarm.outageLongerThan(siteContext.rpo(), site);
+        Optional<String> outdated = roles.outdatedPeer();
         if (silent.isPresent()) {
             alarms.raise(subject(site), silent.get());
+        } else if (outdated.isPresent()) {
+            alarms.raise(subject(site), outdated.get());
+        } else if (!startedAt.isBefore(rpoCutoff)) {
+            if (peerWasOutdated) {
+                alarms.clear(subject(site));
+            }
         } else if (roles.recoveryPoint().isBefore(rpoCutoff)) {
             alarms.raise(subject(site), (roles.recoveryPoint().equals(Instant.EPOCH)
                     ? "the secondary has not received everything yet"
@@ -116,6 +125,7 @@ final class SiteAlarms {
         } else {
             alarms.clear(subject(site));
         }
+        peerWasOutdated = outdated.isPresent();
     }
 
     private void checkLateObjects(Site site, Instant rpoCutoff) {

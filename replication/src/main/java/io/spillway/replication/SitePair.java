@@ -35,6 +35,7 @@ import io.spillway.cluster.registry.SyncRecord;
 import io.spillway.replication.failover.DivergentWrites;
 import io.spillway.replication.failover.FollowerRoleView;
 import io.spillway.replication.protocol.Message;
+import io.spillway.replication.protocol.TimelineMarks;
 import io.spillway.replication.settings.SettingsSync;
 import io.spillway.replication.site.BucketSelector;
 import io.spillway.replication.site.Intervals;
@@ -49,6 +50,7 @@ import io.spillway.replication.status.ReplicationRules;
 import io.spillway.replication.status.SettingsStatus;
 import io.spillway.replication.status.VerificationReport;
 import io.spillway.replication.stream.ChangeSender;
+import io.spillway.replication.stream.PeerLevel;
 import io.spillway.replication.stream.SharedPacks;
 import io.spillway.replication.stream.StoredRules;
 import io.spillway.replication.transport.LeaderForwarder;
@@ -249,7 +251,7 @@ public final class SitePair implements AutoCloseable {
      * @param endpoints its S3 endpoints, any of which will do: one for all its nodes, or one for each
      * @param self what the other site calls this one
      * @param patterns the buckets to replicate; if empty, none of the default namespace and all of any other
-     * @throws IOException if it cannot be reached, or does not know the token
+     * @throws IOException if it cannot be reached, does not know the token, or has too low a format level
      */
     public synchronized Site add(String name, List<URI> endpoints, String token, String self, List<String> patterns,
             ReplicationRules rules) throws IOException {
@@ -266,10 +268,13 @@ public final class SitePair implements AutoCloseable {
                             ByteBuffer.wrap(Cbor.encode(new Pairing.Greeting(siteContext.self(), self,
                                     pairing.key())))),
                     Pairing.Greeting.class);
+            Secret secret = pairing.secretWith(theirs.key());
+            if (probe(endpoints, secret).orElse(null) instanceof Message.SiteState secondary) {
+                PeerLevel.requirePairable(secondary);
+            }
             forgetFormerPeer();
             new StoredRules(siteContext).change(_ -> rules);
-            sites.put(new Site(name, theirs.id(), endpoints, pairing.secretWith(theirs.key()), Role.WRITES,
-                    1)
+            sites.put(new Site(name, theirs.id(), endpoints, secret, Role.WRITES, 1)
                     .withBuckets(patterns.isEmpty() && !siteContext.namespace().isDefault() ? List.of("*") : patterns));
         } catch (IOException e) {
             throw calledItself
@@ -281,6 +286,18 @@ public final class SitePair implements AutoCloseable {
         }
         restartSession(Duration.ZERO);
         return sites.find().orElseThrow();
+    }
+
+    /** Sends a new secondary its first heartbeat, because its greeting names no format level. */
+    private Optional<Message.Response> probe(List<URI> endpoints, Secret secret) {
+        try (PeerSiteClient client = new PeerSiteClient(endpoints, new PairKey(secret, siteContext.random()))) {
+            return Optional.of(client.request(siteContext.namespace(), RESPONSE_TIMEOUT,
+                    new Message.Heartbeat(siteContext.self(), Role.WRITES, 1, Instant.EPOCH, Optional.empty(),
+                            Optional.of(TimelineMarks.NONE), Optional.empty())));
+        } catch (IOException _) {
+            // The invitation is used up, so the pairing stands. The session checks the level before it sends anything.
+            return Optional.empty();
+        }
     }
 
     /**

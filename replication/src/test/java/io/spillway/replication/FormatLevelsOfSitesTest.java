@@ -1,15 +1,17 @@
 package io.spillway.replication;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 
 import io.spillway.cluster.api.access.Acl;
+import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.encryption.CipherFormat;
 import io.spillway.cluster.api.encryption.Envelope;
@@ -17,7 +19,6 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VersionId;
-import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.Encryption;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStat;
@@ -25,14 +26,14 @@ import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.SourceHistory;
-import io.spillway.cluster.directory.FileCommand;
-import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.ObjectHead;
-import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.namespace.NamespaceRestore;
-import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
+import io.spillway.cluster.directory.SealedSite.Role;
+import io.spillway.replication.protocol.Message;
+import io.spillway.replication.protocol.SettingsMessage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -67,39 +68,109 @@ class FormatLevelsOfSitesTest extends TwoSites {
         awaitDocumentsAtB(Map.of());
     }
 
-    private void pairWithLevel23() throws Exception {
-        b.close();
-        Path directory = Files.createDirectories(folder.resolve("older/directory"));
-        try (NamespaceRestore level23 = NamespaceRestore.open(directory.resolve("directory.db"))) {
-            level23.commit(0);
-        }
-        b = site("older");
+    /** Pairs the sites with one object at both, and returns the secret of the pair. */
+    private Secret pair() throws Exception {
         a.create(BUCKET);
-        a.put(BUCKET, "plain", text("plain"));
+        a.put(BUCKET, "first", text("first"));
         a.pairWith(b, "*");
         SiteOnDisk.awaitEqual(a, b, BUCKET);
+        return a.pair().site().orElseThrow().secret();
+    }
+
+    private static void awaitProblem(SiteOnDisk site, String alarm, String level) throws Exception {
+        String problem = "the other site is " + level + ", and this release replicates from level 26: install this"
+                + " release there; replication then resumes by itself";
+        SiteOnDisk.await("the status", () -> site.pair().status().toString().contains(problem));
+        SiteOnDisk.await("the alarm", () -> problem.equals(site.alarms().get(alarm)));
+    }
+
+    private static void awaitNoProblem(SiteOnDisk site, String alarm) throws Exception {
+        SiteOnDisk.await("the end of the alarm", () -> !site.alarms().containsKey(alarm)
+                && !site.pair().status().toString().contains("format level"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {23, 25})
+    void anOldSecondaryGetsOnlyHeartbeatsAndTheBacklogAfterItsUpgrade(int level) throws Exception {
+        var old = new OldSite(level, pair());
+        b.replaceWith(old);
+        awaitProblem(a, "site b", "at format level " + level);
+        int earlier = old.received().size();
+
+        a.put(BUCKET, "waiting", text("waiting"));
+        assertThatThrownBy(() -> a.pair().verify()).hasMessageContaining("at format level " + level);
+        assertThatThrownBy(() -> a.pair().leftBehind().list(ALL_LEFT, Optional.empty()))
+                .hasMessageContaining("at format level " + level);
+        int beforeWait = old.received().size();
+        SiteOnDisk.await("two more rounds", () -> old.received().size() > beforeWait + 1);
+        assertThat(old.received().stream().skip(earlier)).allMatch(Message.Heartbeat.class::isInstance);
+
+        b.open();
+        SiteOnDisk.awaitEqual(a, b, BUCKET);
+        awaitNoProblem(a, "site b");
     }
 
     @Test
-    void aLifecycleRuleThatNamesATargetWaitsForASiteOfTheOlderLevel() throws Exception {
-        pairWithLevel23();
-        a.node().directory().propose(new FileCommand.SetLifecycle(ref(a), Optional.of(new StoredLifecycle("""
-                <LifecycleConfiguration><Rule><ID>r</ID><Status>Enabled</Status><Filter/>
-                <Transition><Days>1</Days><StorageClass>cold</StorageClass></Transition></Rule></LifecycleConfiguration>
-                """, SmallObjects.STAY))));
+    void anOldPrimaryIsRefusedWithTheRemedyUntilItsUpgrade() throws Exception {
+        var old = new OldSite(25, pair());
+        b.cutOff();
+        a.put(BUCKET, "waiting", text("waiting"));
+        a.stop();
+        b.fail(SiteOnDisk.Fault.NONE);
 
-        SiteOnDisk.await("the reason", () -> a.pair().status().toString().contains("spillway cluster upgrade finish"));
-        assertThat(b.store().lifecycle(SiteOnDisk.context(), new ContainerName(BUCKET))).isEmpty();
+        SiteOnDisk.await("the refusal", () -> old.beat(b) instanceof Message.SiteState
+                && old.send(b, new Message.GetContainerState(ref(b))) instanceof Message.Failed);
+        for (Message.SiteRequest request : List.<Message.SiteRequest>of(new Message.GetContainerState(ref(b)),
+                new Message.Settings(new SettingsMessage.Read(1, "b", false)), new Message.OfferPrimaryRole(2))) {
+            assertThat(old.send(b, request)).isInstanceOfSatisfying(Message.Failed.class,
+                    failed -> assertThat(failed.reason()).contains("below format level 26", "install that release"));
+        }
+        awaitProblem(b, "site a", "below format level 26");
+        assertThatThrownBy(() -> b.pair().promote(false, List.of())).hasMessageContaining("below format level 26");
+
+        a.open();
+        SiteOnDisk.awaitEqual(a, b, BUCKET);
+        awaitNoProblem(b, "site a");
     }
 
     @Test
-    void aBucketWithDocumentsWaitsForASiteOfTheOlderLevel() throws Exception {
-        pairWithLevel23();
-        a.node().directory().documents().setDocument(ref(a), "cors", Optional.of("<one/>"));
-        SiteOnDisk.await("the reason", () -> a.pair().status().toString().contains("spillway cluster upgrade finish"));
+    void aForcedPromotionPassesAnOldPrimaryThatStillAnswersAndTellsItTheEpoch() throws Exception {
+        var old = new OldSite(25, pair());
+        a.stop();
+        SiteOnDisk.await("the status",
+                () -> old.beat(b) instanceof Message.SiteState && b.pair().status().toString().contains("below"));
 
-        assertThat(b.node().directory().propose(new NamespaceCommand.RaiseLevel(24))).isInstanceOf(Outcome.Done.class);
-        awaitDocumentsAtB(Map.of("cors", "<one/>"));
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            Future<?> promotion = threads.submit(() -> b.pair().promote(true, List.of()));
+            SiteOnDisk.await("the promotion", () -> old.beat(b) instanceof Message.SiteState && promotion.isDone());
+            var _ = promotion.get();
+        }
+
+        b.put(BUCKET, "later", text("later"));
+        assertThat(old.beat(b)).isInstanceOfSatisfying(Message.SiteState.class, state -> {
+            assertThat(state.role()).isEqualTo(Role.WRITES);
+            assertThat(state.epoch()).isEqualTo(2);
+        });
+    }
+
+    @Test
+    void aPrimaryStepsDownForAnOldSiteThatWasPromoted() throws Exception {
+        var old = new OldSite(25, pair());
+        old.promote();
+
+        b.replaceWith(old);
+
+        SiteOnDisk.await("the change of roles", () -> a.pair().site().orElseThrow().role() == Role.FOLLOWS);
+    }
+
+    @Test
+    void anOldSiteCannotBeAddedAsTheSecondary() {
+        String token = "an-invitation-of-the-old-site";
+        b.replaceWith(new OldSite(24, new Secret(token)));
+
+        assertThatThrownBy(() -> a.pair().add("b", List.of(b.endpoint()), token, "a"))
+                .hasMessageContainingAll("at format level 24", "spillway site remove");
+        assertThat(a.pair().site()).isEmpty();
     }
 
     @Test
@@ -184,55 +255,5 @@ class FormatLevelsOfSitesTest extends TwoSites {
                 () -> site.node().directory().findContainer(new ContainerName(BUCKET)).isPresent()
                         && site.node().directory().findVersionById(ref(site), head.key(), VersionId.NULL)
                                 .filter(found -> found.head().equals(head)).isPresent());
-    }
-
-    @Test
-    void authenticatedCiphertextWaitsForLevel25AndArrivesWithItsTags() throws Exception {
-        pairWithLevel23();
-        b.node().directory().propose(new NamespaceCommand.RaiseLevel(24)).applied();
-        for (int size : List.of(100, 20_000, 1 << 20)) {
-            a.put(BUCKET, SiteOnDisk.ENCRYPTED + size, new byte[size]);
-        }
-        SiteOnDisk.await("the reason",
-                () -> a.pair().status().toString().contains("level 25, and the other site has level 24"));
-        assertThat(holds(b, SiteOnDisk.ENCRYPTED + 100)).isFalse();
-        b.node().directory().propose(new NamespaceCommand.RaiseLevel(25)).applied();
-        SiteOnDisk.awaitEqual(a, b, BUCKET);
-    }
-
-    @Test
-    void aPolicyWithANewConditionKeyNeedsLevel25() throws Exception {
-        pairWithLevel23();
-        b.node().directory().propose(new NamespaceCommand.RaiseLevel(24)).applied();
-        String policy = """
-                {"Statement": {"Effect": "Deny", "Principal": "*", "Action": "s3:*", "Resource": "*", "Condition": {"Null": {"aws:TagKeys": "false"}}}}""";
-        assertThatThrownBy(() -> b.node().directory().documents().setDocument(ref(b), "policy", Optional.of(policy)))
-                .hasMessageContaining("level 25");
-        assertThatThrownBy(() -> b.identities().write(SiteOnDisk.ACCOUNT, "", Map.of("p", policy)))
-                .hasMessageContaining("level 25");
-        a.node().directory().documents().setDocument(ref(a), "policy", Optional.of(policy));
-        SiteOnDisk.await("the reason",
-                () -> a.pair().status().toString().contains("level 25, and the other site has level 24"));
-    }
-
-    @Test
-    void aRenameWaitsForASiteOfTheOlderLevel() throws Exception {
-        pairWithLevel23();
-        a.rename(BUCKET, "plain", "renamed");
-        SiteOnDisk.await("the reason", () -> a.pair().status().toString().contains("spillway cluster upgrade finish"));
-        assertThat(holds(b, "plain")).isTrue();
-        assertThat(b.node().directory().propose(new NamespaceCommand.RaiseLevel(24))).isInstanceOf(Outcome.Done.class);
-        SiteOnDisk.awaitEqual(a, b, BUCKET);
-    }
-
-    @Test
-    void aFunctionRaisesAnAlarmUntilTheStandbyIsUpgraded() throws Exception {
-        pairWithLevel23();
-        a.functions().write(SiteOnDisk.ACCOUNT, Map.of("current/redact", "{}"));
-        SiteOnDisk.await("the alarm", () -> a.alarms().toString().contains("runs no functions"));
-
-        assertThat(b.node().directory().propose(new NamespaceCommand.RaiseLevel(24))).isInstanceOf(Outcome.Done.class);
-        SiteOnDisk.await("the function", () -> b.functions().find("default/current/redact").isPresent());
-        SiteOnDisk.await("the end of the alarm", () -> !a.alarms().toString().contains("runs no functions"));
     }
 }

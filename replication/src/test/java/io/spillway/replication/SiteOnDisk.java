@@ -128,6 +128,7 @@ final class SiteOnDisk implements AutoCloseable {
     private @Nullable SealedSites stored;
     private @Nullable AccountKeys accountKeys;
     private volatile @Nullable SitePair pair;
+    private volatile @Nullable OldSite standIn;
 
     /** What becomes of a call. */
     interface Fault {
@@ -207,6 +208,7 @@ final class SiteOnDisk implements AutoCloseable {
     }
 
     void open() throws Exception {
+        standIn = null;
         SecureRandom random = new SecureRandom();
         SiteAuthoriser authoriser = new SiteAuthoriser(new AccountAuthoriser(), _ -> pair().siteForWrite());
         Storage usual = Storage.DEFAULT;
@@ -317,7 +319,10 @@ final class SiteOnDisk implements AutoCloseable {
             String authorization = String.valueOf(exchange.getRequestHeaders().getFirst("Authorization"));
             byte[] call = exchange.getRequestBody().readAllBytes();
             recorder.accept(new Recorded(path, authorization, call));
-            Optional<PeerCall> visit = there == null ? Optional.empty() : there.admit(path, authorization);
+            OldSite old = standIn;
+            Optional<PeerCall> visit = old != null
+                    ? old.admit(path, authorization)
+                    : there == null ? Optional.empty() : there.admit(path, authorization);
             if (visit.isEmpty()) {
                 exchange.sendResponseHeaders(there == null ? 503 : 403, -1);
                 return;
@@ -535,6 +540,12 @@ final class SiteOnDisk implements AutoCloseable {
             }
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
+    }
+
+    /** Stops this site, and lets an old one answer at its address until {@link #open} upgrades it. */
+    void replaceWith(OldSite old) {
+        stop();
+        standIn = old;
     }
 
     /** Closes the node, so that the other site finds nobody; the door stays. */

@@ -154,16 +154,12 @@ class EncryptionKeysIT {
 
     @Test
     @Tag("releases")
-    void aSecondaryOfFormat23NeverReceivesCiphertext() throws Exception {
+    void aSiteOfFormat23IsRefusedAsTheSecondary() throws Exception {
         try (Site a = new Site(Site.on(folder.resolve("a"))).withBucket();
                 Site b = new Site(Launch.on(folder.resolve("b")).of(Release.FORMAT_23.lib())).withKeyOf(a.launch)) {
-            a.replicateTo(b);
-            a.put("plain", 100, PLAIN);
-            a.ask("site", "verify");
-            a.put("encrypted", 100, S3);
-            Poll.awaitThat("the remedy", Site.SOON, () -> a.run("site", "status").out().contains("upgrade that site"));
-            b.assertText("plain", 100, PLAIN);
-            refused(404, "NoSuchKey", () -> b.get("encrypted", PLAIN));
+            assertThat(a.run("site", "add", "b", "--endpoint", b.process.s3(), "--invitation",
+                    b.ask("site", "invite").get("token").asText()).err())
+                    .contains("the other site is at format level 23");
         }
     }
 

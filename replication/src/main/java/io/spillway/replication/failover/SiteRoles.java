@@ -30,6 +30,7 @@ import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.VerificationReport;
 import io.spillway.replication.stream.BlockedBuckets;
 import io.spillway.replication.stream.ChangeSender;
+import io.spillway.replication.stream.PeerLevel;
 import io.spillway.replication.stream.Replicator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,6 +61,7 @@ public final class SiteRoles {
     private final DivergentWrites leftBehind;
     private final TargetClaims claims;
     private final SiteTimeline timeline;
+    private final PeerLevel peerLevel;
     private final WithheldShreds shreds;
     private final LostPeerMark lostPeer;
     private final Duration peerTimeout;
@@ -87,7 +89,8 @@ public final class SiteRoles {
      * @param confirmationTimeout how long the stored roles count as unconfirmed, unless the peer responds earlier
      */
     public SiteRoles(SiteContext siteContext, Site site, Replicator replicator, DivergentWrites leftBehind,
-            TargetClaims claims, SiteTimeline timeline, Duration peerTimeout, Duration confirmationTimeout) {
+            TargetClaims claims, SiteTimeline timeline, PeerLevel peerLevel, Duration peerTimeout,
+            Duration confirmationTimeout) {
         this.siteContext = siteContext;
         this.sites = siteContext.sites();
         this.stream = siteContext.directory().stream();
@@ -95,6 +98,7 @@ public final class SiteRoles {
         this.leftBehind = leftBehind;
         this.claims = claims;
         this.timeline = timeline;
+        this.peerLevel = peerLevel;
         this.shreds = new WithheldShreds(siteContext);
         this.lostPeer = new LostPeerMark(siteContext);
         this.peerTimeout = peerTimeout;
@@ -189,6 +193,7 @@ public final class SiteRoles {
         }
         roleConfirmed = true;
         timeline.requireUndiverged();
+        peerLevel.requireNoProblem();
         if (!peerIsSecondary && site().role() == Role.WRITES) {
             throw new IOException(SPLIT_BRAIN_MESSAGE);
         }
@@ -205,6 +210,11 @@ public final class SiteRoles {
     /** Returns the alarm text if either site was reverted or cloned. */
     public Optional<String> divergence() {
         return sites.find().flatMap(site -> timeline.problem(site.role(), recoveryPoint)).or(shreds::problem);
+    }
+
+    /** Returns the alarm text if the peer's format level is too low for replication. */
+    public Optional<String> outdatedPeer() {
+        return peerLevel.problem();
     }
 
     /** Returns the alarm text if both sites are primary in the same epoch. */
@@ -467,6 +477,7 @@ public final class SiteRoles {
         if (site().role() == Role.WRITES) {
             throw new IOException("this site is already the primary");
         }
+        peerLevel.requireNoProblem();
         if (timeline.hasPeerDiverged()) {
             throw new IOException(SiteTimeline.PEER_DIVERGED_MESSAGE);
         }
@@ -523,7 +534,7 @@ public final class SiteRoles {
             claims.recordClaims(next);
             sites.update(same -> same.withRole(Role.WRITES, next));
             roleConfirmed = true;
-        } else if (otherTalks && !peerIsSecondary && !timeline.hasPeerDiverged()) {
+        } else if (otherTalks && !peerIsSecondary && !timeline.hasPeerDiverged() && peerLevel.problem().isEmpty()) {
             throw new IOException(
                     "the other site answers; without --lost, a planned failover waits for its latest writes");
         } else {

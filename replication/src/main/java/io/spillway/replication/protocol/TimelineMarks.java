@@ -1,7 +1,7 @@
 package io.spillway.replication.protocol;
 
 /**
- * What heartbeats and their answers carry from format level 26 on, so that a reverted or cloned site is noticed.
+ * What heartbeats and their answers carry, so that a reverted or cloned site is noticed.
  *
  * @param sent the sender's latest mark
  * @param acknowledged the latest of the sender's marks that its peer has confirmed
@@ -10,6 +10,9 @@ package io.spillway.replication.protocol;
  * @param resentFor the last {@code revertedAt} of the peer for which the sender has begun to send again
  */
 public record TimelineMarks(Mark sent, Mark acknowledged, Mark received, long revertedAt, long resentFor) {
+    /** The marks of a site that has no history with its peer. */
+    public static final TimelineMarks NONE = new TimelineMarks(Mark.NONE, Mark.NONE, Mark.NONE, 0, 0);
+
     /** One step of a site's replication history. Two copies of a site draw different nonces for the same number. */
     public record Mark(long number, long nonce) {
         public static final Mark NONE = new Mark(0, 0);

@@ -10,6 +10,7 @@ public interface PeerCall {
     String PREFIX = "/_site/1/";
     String SCHEME = "Spillway ";
     String PAIR = PREFIX + "pair";
+    String REQUEST = PREFIX + "say";
 
     /** The path of an operation in a namespace, such as {@code /_site/1/lab~pair}. The call's ticket covers it. */
     static String path(String operation, NamespaceName namespace) {

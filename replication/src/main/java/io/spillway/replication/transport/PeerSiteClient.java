@@ -26,8 +26,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import io.spillway.cluster.api.access.ProxyLogin;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.line.Lane;
 import io.spillway.replication.protocol.Message;
+import io.spillway.replication.protocol.MessageFormat;
 import io.spillway.replication.transport.PairKey.Call;
 import io.spillway.replication.transport.PairKey.CallSequence;
 import io.spillway.replication.transport.PairKey.SealException;
@@ -78,6 +80,14 @@ public final class PeerSiteClient implements AutoCloseable {
         Unreachable(URI endpoint, Throwable cause) {
             super(endpoint + " cannot be reached", cause);
         }
+    }
+
+    /** Sends a request, and fails as {@link #call} does. */
+    public Message.Response request(NamespaceName namespace, Duration timeout, Message.SiteRequest request)
+            throws IOException {
+        return MessageFormat.decode(
+                call(PeerCall.path(PeerCall.REQUEST, namespace), timeout, MessageFormat.encode(request)),
+                Message.Response.class);
     }
 
     /** @throws IOException if no answer came; the call may have been carried out */
