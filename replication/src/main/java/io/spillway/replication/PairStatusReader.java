@@ -86,11 +86,6 @@ record PairStatusReader(SiteContext siteContext, SiteRoles roles, Replicator rep
             coverage.problems().forEach(troubles::add);
         } else {
             kept.addAll(replicator.replicatedBuckets().deletedButRetained());
-            replicator.functionProblem().ifPresent(problem -> troubles.add("functions are not replicated: " + problem));
-            if (replicator.withholdsIdentities()) {
-                troubles.add("IAM users, roles and policies are not replicated, and a failover would lose them;"
-                        + " upgrade the standby and run there: spillway cluster upgrade finish");
-            }
         }
         settings.problem().ifPresent(troubles::add);
         replicator.pendingDeletions().forEach((bucket, trouble) -> troubles.add("bucket " + bucket + ": " + trouble));

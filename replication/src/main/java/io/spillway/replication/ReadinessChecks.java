@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.api.verdict.Assessment;
@@ -54,10 +53,7 @@ final class ReadinessChecks {
                 : askSecondary(Optional.empty(), depth), settings.differences());
         Assessment assessment = assessor.assessDrill(report, depth).accepting(accepted);
         try {
-            // Earlier levels have no such rows.
-            if (siteContext.directory().levels().current().isAtLeast(FormatLevel.V25)) {
-                record.put(VERDICT_ROW, Optional.of(Boolean.toString(assessment.holds())));
-            }
+            record.put(VERDICT_ROW, Optional.of(Boolean.toString(assessment.holds())));
         } catch (ObjectStoreException e) {
             throw new IOException(e.getMessage(), e);
         }

@@ -52,7 +52,6 @@ import io.spillway.replication.status.SettingsStatus;
 import io.spillway.replication.status.VerificationReport;
 import io.spillway.replication.stream.ChangeReceiver;
 import io.spillway.replication.stream.ChangeSender;
-import io.spillway.replication.stream.FunctionSync;
 import io.spillway.replication.stream.PeerLevel;
 import io.spillway.replication.stream.PointerVerifier;
 import io.spillway.replication.stream.Replicator;
@@ -110,7 +109,6 @@ final class ReplicationSession implements AutoCloseable {
     private volatile @Nullable String problem;
     private Instant lastBeat = Instant.EPOCH;
     private Message.AccountsVersion accountsAsOf = new Message.AccountsVersion(0, 0);
-    private Predicate<AccountName> replicatedAccounts = _ -> false;
 
     /** @param confirmationTimeout how long the stored roles count as unconfirmed */
     ReplicationSession(SiteContext siteContext, Site site, ChangeSender.Timeouts timeouts,
@@ -131,12 +129,12 @@ final class ReplicationSession implements AutoCloseable {
         Link link = timeline
                 .guard(peerLevel.guard(peerClient.isPresent() ? said -> call(said, timeouts.answer()) : bulk));
         siteContext.node().arriving().discardUncommitted(container -> !siteContext.isForeign(container));
-        this.receiver = new ChangeReceiver(siteContext.namespace(), siteContext.node(), siteContext.keys(),
+        this.receiver = new ChangeReceiver(siteContext.namespace(), siteContext.node(),
                 new PointerVerifier(siteContext.targets().chunks(), threads), siteContext.targets());
-        this.replica = new SettingsReplica(siteContext, site, () -> receiver.followingAccounts(List.of()));
+        this.replica = new SettingsReplica(siteContext, site, receiver::followingAccounts);
         this.settings = new SettingsSync(siteContext, replica, link);
         this.claims = new TargetClaims(siteContext, replica);
-        this.replicator = new Replicator(siteContext, link, receiver, settings, timeouts, threads);
+        this.replicator = new Replicator(siteContext, link, peerLevel, receiver, settings, timeouts, threads);
         this.leftBehind = new DivergentWrites(siteContext, this::sendAfterSettings, replicator::hasPeerRolledBack);
         this.roles = new SiteRoles(siteContext, site, replicator, leftBehind, claims, timeline, peerLevel,
                 timeouts.silence(), confirmationTimeout);
@@ -334,7 +332,6 @@ final class ReplicationSession implements AutoCloseable {
                     leftBehind.changes().settleKnown(accounts.containers());
                     yield applyUpdate(accounts);
                 }
-                case Message.Functions functions -> applyUpdate(functions);
                 case Message.Settings(var request) -> {
                     // The change of roles records whether this site has diverged.
                     roles.applyRole();
@@ -357,7 +354,6 @@ final class ReplicationSession implements AutoCloseable {
                     leftBehind.count(container);
                     yield stands;
                 }
-                case Message.Bytes bytes -> receiver.receive(bytes);
                 case Message.Pieces pieces -> receiver.receive(pieces);
                 case Message.Preview preview -> receiver.preview(preview);
                 case Message.StartFetching _ -> {
@@ -402,7 +398,7 @@ final class ReplicationSession implements AutoCloseable {
         accountsAsOf = accounts.as();
         replicator.replicatedBuckets().markLocal();
         if (accounts.targetKeys().isPresent()) {
-            shreds.importKeys(accounts.targetKeys().get(), receiver.followingAccounts(List.of()));
+            shreds.importKeys(accounts.targetKeys().get(), receiver.followingAccounts());
         }
         shreds.endRejoin();
         sites.update(same -> same.buckets().equals(accounts.patterns()) && same.strict().equals(accounts.strict())
@@ -410,29 +406,18 @@ final class ReplicationSession implements AutoCloseable {
                 : same.withBuckets(accounts.patterns()).withStrictOrder(accounts.strict()));
         replicator.rules().adopt(accounts.rules());
         rootKeys.remember(accounts.rootKey());
-        Response adopted = receiver.receive(accounts).withRootKey(rootKeys.own());
-        if (accounts.identities().isPresent()) {
-            replicatedAccounts = receiver.followingAccounts(accounts.containers());
-            siteContext.identities().replaceDocuments(accounts.identities().get(), replicatedAccounts);
-        }
-        return adopted;
+        return receiver.receive(accounts).withRootKey(rootKeys.own());
     }
 
     private Response applyUpdate(Message.TargetKeys keys) throws IOException, ObjectStoreException {
         roles.applyRole();
-        shreds.importKeys(keys.keys(), receiver.followingAccounts(List.of()));
+        shreds.importKeys(keys.keys(), receiver.followingAccounts());
         if (keys.shredded().isEmpty()) {
             return new Message.Ack(0);
         }
         var report = new Message.KeyReport(siteContext.targets().shred(keys.shredded().get()));
         shreds.confirmShred(keys.shredded().get());
         return report;
-    }
-
-    private synchronized Response applyUpdate(Message.Functions functions) throws ObjectStoreException {
-        return functions.as().equals(accountsAsOf)
-                ? FunctionSync.receive(siteContext.functions(), functions, replicatedAccounts)
-                : new Message.Failed("the standby needs the accounts first");
     }
 
     Optional<Instant> recoveryPoint() {
@@ -557,7 +542,7 @@ final class ReplicationSession implements AutoCloseable {
     }
 
     boolean follows(AccountName account) throws IOException {
-        return roles.site().role() == Role.FOLLOWS && receiver.followingAccounts(List.of()).test(account);
+        return roles.site().role() == Role.FOLLOWS && receiver.followingAccounts().test(account);
     }
 
     Message.KeyReport sendShred(AccountName account) throws IOException {

@@ -93,7 +93,6 @@ final class SiteAlarms {
         roles.divergence().ifPresentOrElse(problem -> alarms.raise(timelineSubject(site), problem),
                 () -> alarms.clear(timelineSubject(site)));
         checkTargets(site);
-        checkFunctions(site);
         checkLeftBehind(site);
         checkBlockedBuckets(site);
         checkRefusedBuckets(site, rpoCutoff);
@@ -175,18 +174,6 @@ final class SiteAlarms {
         }
     }
 
-    private void checkFunctions(Site site) {
-        if (site.role() == Role.WRITES && replicator.withholdsFunctions()) {
-            alarms.raise(functionsSubject(site),
-                    "the standby is below format level 24 and runs no functions, so it serves"
-                            + " objects that a get: function would redact or refuse; keep clients away from it,"
-                            + " upgrade it,"
-                            + " and run there: spillway cluster upgrade finish");
-        } else {
-            alarms.clear(functionsSubject(site));
-        }
-    }
-
     private void checkLeftBehind(Site site) {
         long here = leftBehind.localCount();
         long there = site.role() == Role.WRITES ? leftBehind.peerCount() : 0;
@@ -217,7 +204,6 @@ final class SiteAlarms {
         alarms.clear(lateObjectsSubject(site));
         alarms.clear(bucketsSubject(site));
         alarms.clear(leftBehindSubject(site));
-        alarms.clear(functionsSubject(site));
         alarms.clear(targetsSubject(site));
         alarms.clear(timelineSubject(site));
         alarms.clear(settingsSubject(site));
@@ -245,10 +231,6 @@ final class SiteAlarms {
 
     private static AlarmSubject targetsSubject(Site site) {
         return AlarmKind.SITE_TARGETS.of(site.name());
-    }
-
-    private static AlarmSubject functionsSubject(Site site) {
-        return AlarmKind.SITE_FUNCTIONS.of(site.name());
     }
 
     private static AlarmSubject leftBehindSubject(Site site) {

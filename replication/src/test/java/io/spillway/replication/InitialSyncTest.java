@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -66,21 +65,21 @@ class InitialSyncTest extends TwoSites {
     /**
      * Pairs the sites, and appends 60% of a section after each one until the sync ends.
      *
-     * @return for each burst, whether its last object had arrived with the following section
+     * @return the number of bursts that a further section of the sync followed
      */
-    private List<Boolean> syncUnderAppends(int mostBursts) throws Exception {
+    private int syncUnderAppends(int mostBursts) throws Exception {
         int size = 8_000;
         int inSection = b.node().directory().stream().sectionBytes() / (size + 1_000);
-        List<Boolean> arrived = new CopyOnWriteArrayList<>();
+        AtomicInteger bursts = new AtomicInteger();
         a.create(BUCKET);
         append(3 * inSection, size);
         bucket = a.node().directory().findContainer(new ContainerName(BUCKET)).orElseThrow().ref();
         b.fail((call, message) -> {
             byte[] answer = call.run();
             try {
-                if (message.length > size * inSection / 2 && arrived.size() < mostBursts && !isWhole()) {
+                if (message.length > size * inSection / 2 && bursts.get() < mostBursts && !isWhole()) {
                     if (written.get() > 3 * inSection) {
-                        arrived.add(holds(b, key(written.get() - 1)));
+                        bursts.incrementAndGet();
                     }
                     append(inSection * 6 / 10, size);
                 }
@@ -92,7 +91,7 @@ class InitialSyncTest extends TwoSites {
         a.pairWith(b, "*");
         SiteOnDisk.await("the initial sync", () -> holds(b, key(0)) && isWhole());
         SiteOnDisk.awaitEqual(a, b, BUCKET);
-        return arrived;
+        return bursts.get();
     }
 
     private boolean isWhole() throws Exception {
@@ -101,13 +100,7 @@ class InitialSyncTest extends TwoSites {
 
     @Test
     void itEndsWhileNewKeysTakeMoreThanHalfOfTheLink() throws Exception {
-        assertThat(syncUnderAppends(20)).hasSizeBetween(1, 19);
-    }
-
-    @Test
-    void aSiteAtLevel24GetsEveryWriteInItsTurn() throws Exception {
-        useLevel24AtB();
-        assertThat(syncUnderAppends(2)).containsExactly(true, true);
+        assertThat(syncUnderAppends(20)).isBetween(1, 19);
     }
 
     @Test

@@ -198,7 +198,7 @@ class ObjectUploaderTest extends TwoSites {
             assertThat(deliver((Item.Version) item, body, 0, TransferMemory.NODE)).isTrue();
         }
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            assertThat(new ChangeReceiver(NamespaceName.DEFAULT, b.node(), b.keys(),
+            assertThat(new ChangeReceiver(NamespaceName.DEFAULT, b.node(),
                     new PointerVerifier(RemoteChunks.NONE, threads), new NoTargets(b.accountKeys()))
                     .receive(bucket(), section, Set.of()))
                     .isInstanceOf(Message.ContainerState.class);

@@ -22,7 +22,7 @@ import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.api.state.StateTable;
 import io.spillway.cluster.api.transition.Candidates;
-import io.spillway.cluster.directory.NamespaceCommand;
+import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.replication.protocol.DivergentChangePage;
 import io.spillway.replication.settings.SettingsSync;
@@ -210,17 +210,17 @@ class SettingsSyncTest extends TwoSites {
 
     @Test
     void anUpgradeAfterASwitchoverKeepsWhatBothSitesCounted() throws Exception {
-        useLevel24AtB();
         pair();
         b.pair().promote(false, List.of());
         var former = new Counted(new ConcurrentHashMap<>(Map.of("2027-04", "a")));
+        a.revertToLevel24();
+        b.revertToLevel24();
         a.stop();
         b.stop();
         a.replicate(former);
         b.replicate(new Counted(new ConcurrentHashMap<>(Map.of("2027-04", "b"))));
-        b.open();
 
-        var _ = b.node().directory().propose(new NamespaceCommand.RaiseLevel(25)).applied();
+        b.open();
         a.open();
 
         await("the primary's figures", () -> !former.months().containsValue("a"));
@@ -229,25 +229,43 @@ class SettingsSyncTest extends TwoSites {
 
     @Test
     void anUpgradeSendsOlderExemptionsAndKeepsDeletedKeysDeleted() throws Exception {
-        useLevel24AtB();
         addKeys(a, "DELETED", "KEPT");
         pair();
+        var _ = a.pair().verify();
+        a.revertToLevel24();
+        b.revertToLevel24();
         read(a);
         exempt(a);
-        var _ = a.pair().verify();
+        skipPendingChanges();
         assertThat(object(b).stays()).isEmpty();
-        b.cutOff();
         a.keys().remove("DELETED");
         a.stop();
+        b.stop();
 
-        var _ = b.node().directory().propose(new NamespaceCommand.RaiseLevel(25)).applied();
-        b.fail(SiteOnDisk.Fault.NONE);
+        b.open();
         a.open();
         await("the deletion", () -> keys(b).equals(List.of("KEPT")));
+        awaitRecoveryPoint();
         b.pair().promote(false, List.of());
 
         assertThat(object(b).stays()).contains(LATER);
         assertThat(object(b).lastRead()).contains(LATER);
+    }
+
+    /** Advances the secondary past exemptions and reads without applying them, as format level 24 did. */
+    private void skipPendingChanges() throws Exception {
+        var there = b.node().directory().stream();
+        Section pending = a.node().directory().stream()
+                .nextSection(bucket(a),
+                        new Section.Ask(Section.SITE_FOLLOWER, there.replicationState(bucket(b)), List.of(), Map.of(),
+                                Map.of(), there.sectionBytes(), 0, Optional.empty(), Optional.empty(), Optional.empty(),
+                                Optional.empty()))
+                .orElseThrow();
+        var _ = there.applySection(bucket(b),
+                new Section(pending.epochs(), pending.from(), pending.to(), pending.complete(), Optional.empty(),
+                        Optional.empty(), List.of(), Optional.empty(), Optional.empty(), Optional.empty(),
+                        Optional.empty()),
+                List.of());
     }
 
     private static void exempt(SiteOnDisk site) throws Exception {

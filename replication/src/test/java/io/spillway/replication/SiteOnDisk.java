@@ -51,6 +51,7 @@ import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
@@ -78,6 +79,7 @@ import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.registry.SealedSites;
+import io.spillway.cluster.registry.SyncRecord;
 import io.spillway.cluster.store.AccountAuthoriser;
 import io.spillway.keys.AccountKeys;
 import io.spillway.keys.MasterKey;
@@ -540,6 +542,15 @@ final class SiteOnDisk implements AutoCloseable {
             }
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
+    }
+
+    /** Ends replication, but not the node, and leaves no record of exchanged settings, as format level 24 did. */
+    void revertToLevel24() throws Exception {
+        SitePair former = pair();
+        pair = null;
+        former.close();
+        await("the calls under way end", () -> underWay.get() == 0);
+        new SyncRecord(node().directory(), NamespaceName.DEFAULT).clear();
     }
 
     /** Stops this site, and lets an old one answer at its address until {@link #open} upgrades it. */

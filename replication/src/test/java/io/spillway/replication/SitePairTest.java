@@ -165,7 +165,7 @@ class SitePairTest extends TwoSites {
         ContainerRef ref = a.node().directory().findContainer(new ContainerName(BUCKET)).orElseThrow().ref();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             assertThat(
-                    new ChangeReceiver(NamespaceName.DEFAULT, b.node(), b.keys(),
+                    new ChangeReceiver(NamespaceName.DEFAULT, b.node(),
                             new PointerVerifier(RemoteChunks.NONE, threads),
                             new NoTargets(b.accountKeys())).reportState(ref))
                     .isInstanceOf(Message.Failed.class);

@@ -61,10 +61,6 @@ abstract class TwoSites {
         b = site("b");
     }
 
-    void useLevel24AtB() throws Exception {
-        useLevelAtB(FormatLevel.V24);
-    }
-
     /** Pairs the sites, and lets the bucket's later writes pass objects that cannot be sent. */
     void pairUnordered() throws Exception {
         a.pair().add("b", List.of(b.endpoint()), b.pair().invite(Optional.empty()), "a", List.of("*"),

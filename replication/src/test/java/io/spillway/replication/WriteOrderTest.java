@@ -254,7 +254,7 @@ class WriteOrderTest extends TwoSites {
 
     @Test
     void aSecondaryOfLevel26KnowsThatItLacksAnOverwrittenObject() throws Exception {
-        useLevelAtB(FormatLevel.V26);
+        useLevelAtB(FormatLevel.OLDEST_RUNNING);
         interruptBacklog();
 
         assertThat(b.read(BUCKET, "head")).isEqualTo(text("0"));

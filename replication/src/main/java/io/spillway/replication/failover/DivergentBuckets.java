@@ -43,13 +43,13 @@ final class DivergentBuckets {
         return here.map(ContainerEntry::ref);
     }
 
-    /** Returns a bucket's settings, or empty if a node of an earlier release leads its group. */
-    Optional<Section.Settings> settings(ContainerRef container) throws ObjectStoreException {
-        return directory.stream().digestVersions(container, Optional.empty(), 1).settings();
+    /** Reads a bucket's settings from the summary of its first key range, which always has them. */
+    Section.Settings settings(ContainerRef container) throws ObjectStoreException {
+        return directory.stream().digestVersions(container, Optional.empty(), 1).settings().orElseThrow();
     }
 
     boolean hasPermissions(ContainerRef container, Section.Settings wanted) throws ObjectStoreException {
-        return settings(container).filter(here -> permissions(here).equals(permissions(wanted))).isPresent();
+        return permissions(settings(container)).equals(permissions(wanted));
     }
 
     private static Map<String, String> permissions(Section.Settings settings) {
@@ -65,7 +65,7 @@ final class DivergentBuckets {
         boolean configured = false;
         try {
             ContainerRef created = find(former).orElseThrow(() -> new IOException("a client has deleted the bucket"));
-            if (!settings(created).equals(Optional.of(settings))) {
+            if (!settings(created).equals(settings)) {
                 Outcome.Applied _ = directory.stream().applyDivergent(created,
                         DivergentChange.ofNewBucket(0, context.clock().instant(), settings), DivergentChange.Scope.ALL)
                         .applied();

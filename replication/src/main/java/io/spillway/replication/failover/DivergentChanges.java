@@ -52,8 +52,7 @@ public final class DivergentChanges {
     private final Peer peer;
     private final DivergentBuckets buckets;
     private final Map<ContainerRef, Count> counts = new ConcurrentHashMap<>();
-    /** Holds the peer's count, or is empty if the peer has format 23 and so does not support this class's requests. */
-    private volatile Optional<Count> peerCount = Optional.of(Count.NONE);
+    private volatile Count peerCount = Count.NONE;
 
     interface Peer {
         /** Whether a listing includes what the peer keeps. */
@@ -83,7 +82,7 @@ public final class DivergentChanges {
         List<Entry> entries = new ArrayList<>();
         if (after.here()) {
             DivergentChangePage local = page(wanted, after);
-            if (local.next().isPresent() || peerCount.isEmpty() || !peer.isListed(wanted)) {
+            if (local.next().isPresent() || !peer.isListed(wanted)) {
                 return local;
             }
             entries.addAll(local.entries());
@@ -155,7 +154,7 @@ public final class DivergentChanges {
                 buckets.create(entry.container(), entry.change().settings().orElseThrow());
                 return Optional.empty();
             }
-            if (here.isPresent() && buckets.settings(here.get()).equals(entry.change().settings())) {
+            if (here.isPresent() && buckets.settings(here.get()).equals(entry.change().settings().orElseThrow())) {
                 return Optional.empty();
             }
             Entry local = new Entry(entry.here(), here.flatMap(directory::findContainer).orElse(entry.container()),
@@ -324,7 +323,7 @@ public final class DivergentChanges {
         return counts.getOrDefault(container, Count.NONE).unmerged() > 0;
     }
 
-    void setPeerCount(Optional<Count> count) {
+    void setPeerCount(Count count) {
         peerCount = count;
     }
 
@@ -335,6 +334,6 @@ public final class DivergentChanges {
 
     /** Counts this site's changes and, at the primary, those of the secondary. */
     public Count total() {
-        return localCount().plus(peerCount.filter(_ -> isPrimary()).orElse(Count.NONE));
+        return localCount().plus(isPrimary() ? peerCount : Count.NONE);
     }
 }

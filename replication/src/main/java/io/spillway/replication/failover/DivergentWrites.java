@@ -24,7 +24,6 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.change.ChangeLog;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.encryption.Envelope;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -334,7 +333,7 @@ public final class DivergentWrites {
 
     private Message.DivergentPiece readPiece(DivergentVersion left, long from) throws IOException {
         Message.ReadDivergent wanted = new Message.ReadDivergent(left.container().ref(), left.bucket(), left.key(),
-                left.version(), from, Optional.of(directory.levels().current().number()));
+                left.version(), from, directory.levels().current().number());
         if ((left.here() ? handle(wanted) : callPeer(wanted)) instanceof Message.DivergentPiece found) {
             return found;
         }
@@ -389,9 +388,8 @@ public final class DivergentWrites {
     /** @param latest whether the version is newer than the key's current object */
     private void put(DivergentVersion left, ObjectKey key, boolean latest) throws IOException, ObjectStoreException {
         if (buckets.find(left.container()).isEmpty()) {
-            buckets.create(left.container(), emptyPiece(left).settings().orElseThrow(() -> new IOException(
-                    "the other site's release does not send the bucket's permissions; upgrade it, or create and"
-                            + " configure the bucket here")));
+            buckets.create(left.container(), emptyPiece(left).settings()
+                    .orElseThrow(() -> new IOException("the other site did not send the bucket's permissions")));
         }
         WriteCondition condition = latest ? ifUnchanged(left) : WriteCondition.IF_ABSENT;
         DivergentSource bytes = new DivergentSource(left);
@@ -401,8 +399,7 @@ public final class DivergentWrites {
                     "it is the only copy of a freed file, whose path its key records; take it without --as");
         }
         // A plain PUT cannot reproduce the ETag and checksum of a multipart upload.
-        if (Envelope.isIn(head.attributes())
-                || head.etag().contains("-") && directory.levels().current().isAtLeast(FormatLevel.V24)) {
+        if (Envelope.isIn(head.attributes()) || head.etag().contains("-")) {
             siteContext.node().rewrites().putStored(ownerContext(left.container().account(), siteContext.clock()),
                     left.bucket(),
                     head.withKeyAndAttributes(key, head.attributes()), condition, bytes);
@@ -503,10 +500,6 @@ public final class DivergentWrites {
                     request.version())
                     .filter(_ -> isDivergent(request)).orElseThrow(() -> new IOException("it is gone"));
             boolean encrypted = Envelope.isIn(version.head().attributes());
-            if (encrypted && request.level().orElse(0) < Envelope.requiredLevel(version.head().attributes()).number()) {
-                throw new IOException(
-                        "it is encrypted; upgrade the primary, then run there: spillway cluster upgrade finish");
-            }
             long length = Math.min(PIECE_BYTES, version.head().storedSize() - request.from());
             byte[] bytes = new byte[(int) length];
             if (length > 0) {
@@ -520,7 +513,7 @@ public final class DivergentWrites {
             return new Message.DivergentPiece(version.head(), version.modified(), bytes,
                     directory.findContainer(request.container()).filter(_ -> encrypted && request.from() == 0)
                             .map(container -> siteContext.targets().sseKeys(Set.of(container.account()))),
-                    length == 0 ? buckets.settings(request.container()) : Optional.empty());
+                    length == 0 ? Optional.of(buckets.settings(request.container())) : Optional.empty());
         } catch (ObjectStoreException e) {
             throw new IOException(e.getMessage(), e);
         }

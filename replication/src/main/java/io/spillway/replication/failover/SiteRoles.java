@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.api.verdict.SiteClaims;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.DivergentChange;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.Section.Standing;
 import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
@@ -178,12 +178,11 @@ public final class SiteRoles {
                     ? reason
                     : "the other site answered " + answer);
         }
-        replicator.setPeerLevel(other.level().orElse(FormatLevel.BASE.number()));
         peerEpoch = other.epoch();
         peerIsSecondary = other.role() == Role.FOLLOWS;
         peerIsPrimary = other.role() == Role.WRITES;
         leftBehind.setPeerCount(other.left());
-        leftBehind.changes().setPeerCount(other.changes());
+        leftBehind.changes().setPeerCount(other.changes().orElse(DivergentChange.Count.NONE));
         if (other.marks().isPresent()) {
             timeline.compare(other.marks().get(), site().role());
         }
@@ -269,7 +268,7 @@ public final class SiteRoles {
         Site site = site();
         return new Message.SiteState(site.role(), site.epoch(), switchoverRequest, leftBehind.localCount(),
                 siteContext.targets().fingerprints(), Optional.of(siteContext.directory().levels().current().number()),
-                Optional.of(leftBehind.changes().localCount()), timeline.marks());
+                Optional.of(leftBehind.changes().localCount()), Optional.of(timeline.marks()));
     }
 
     /**
@@ -414,7 +413,7 @@ public final class SiteRoles {
     public Message.Heartbeat newHeartbeat(Optional<SwitchoverVerdict> found) throws IOException, ObjectStoreException {
         Site site = site();
         return new Message.Heartbeat(siteContext.self(), site.role(), site.epoch(), recoveryPoint, found,
-                timeline.advance(), Optional.of(replicator.blocked().describe(Duration.ZERO)));
+                Optional.of(timeline.advance()), Optional.of(replicator.blocked().describe(Duration.ZERO)));
     }
 
     /** Aborts a switchover and stays primary. If the peer may hold an offer, it must acknowledge this first. */
@@ -423,7 +422,7 @@ public final class SiteRoles {
             Response answer;
             try {
                 answer = link.send(new Message.Heartbeat(siteContext.self(), Role.WRITES, epoch, recoveryPoint,
-                        Optional.empty(), timeline.marks(), Optional.empty()));
+                        Optional.empty(), Optional.of(timeline.marks()), Optional.empty()));
             } catch (IOException e) {
                 throw new IOException("the other site stopped answering during the failover: " + e.getMessage()
                         + ". If it is lost, make this site the primary again with: spillway site promote --lost", e);

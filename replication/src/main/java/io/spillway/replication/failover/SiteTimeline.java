@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.command.Cbor;
@@ -81,9 +80,9 @@ public final class SiteTimeline {
     }
 
     /** Returns the marks for a heartbeat, with a new one if changes were sent since the last. */
-    synchronized Optional<TimelineMarks> advance() throws ObjectStoreException {
+    synchronized TimelineMarks advance() throws ObjectStoreException {
         Stored own = load();
-        if (isActive() && !diverged && own.sent.equals(own.acknowledged)
+        if (!diverged && own.sent.equals(own.acknowledged)
                 && (sentChanges.getAndSet(false) || System.nanoTime() - lastMarkAt > IDLE_MARK_INTERVAL.toNanos())) {
             lastMarkAt = System.nanoTime();
             // Two machines that resume from one memory image may share the state of their random generators.
@@ -93,22 +92,20 @@ public final class SiteTimeline {
         return marks();
     }
 
-    synchronized Optional<TimelineMarks> marks() {
+    synchronized TimelineMarks marks() {
         Stored own = load();
-        return Optional.of(new TimelineMarks(own.sent, own.acknowledged, own.received, own.revertedAt, resentFor))
-                .filter(_ -> isActive());
+        return new TimelineMarks(own.sent, own.acknowledged, own.received, own.revertedAt, resentFor);
     }
 
     /** Compares this site's history with what the peer has stored of it. */
     synchronized void compare(TimelineMarks peer, Role role) throws ObjectStoreException {
         Stored own = load();
         peerRevertedAt = Math.max(peerRevertedAt, peer.revertedAt());
-        boolean remembered = peer.received().equals(Mark.NONE)
-                || marks().filter(marks -> marks.remembers(peer.received())).isPresent();
+        boolean remembered = peer.received().equals(Mark.NONE) || marks().remembers(peer.received());
         if (!remembered && role != Role.FOLLOWS) {
             record.setFlag(DIVERGED, true);
             diverged = true;
-        } else if (isActive() && (!remembered || peer.received().equals(own.sent))) {
+        } else if (!remembered || peer.received().equals(own.sent)) {
             // A secondary holds only what its primary holds, so it may adopt a mark that it had forgotten.
             store(new Stored(peer.received(), peer.received(), own.received, own.revertedAt));
         }
@@ -123,14 +120,12 @@ public final class SiteTimeline {
         }
         refusedHeartbeats = 0;
         boolean reverted = own.received.number() < peer.acknowledged().number();
-        if (isActive()) {
-            // The number also has to grow if this site is reverted twice between two marks.
-            store(new Stored(own.sent, own.acknowledged, peer.sent(),
-                    reverted ? Math.max(peer.sent().number(), peer.resentFor() + 1) : own.revertedAt));
-            if (reverted) {
-                LOG.warn("This site was reverted to an earlier state. The primary sends again what it has lost");
-                revertNoticed = Optional.of(site.clock().instant());
-            }
+        // The number also has to grow if this site is reverted twice between two marks.
+        store(new Stored(own.sent, own.acknowledged, peer.sent(),
+                reverted ? Math.max(peer.sent().number(), peer.resentFor() + 1) : own.revertedAt));
+        if (reverted) {
+            LOG.warn("This site was reverted to an earlier state. The primary sends again what it has lost");
+            revertNoticed = Optional.of(site.clock().instant());
         }
         return true;
     }
@@ -163,7 +158,7 @@ public final class SiteTimeline {
 
     /** Ends the divergence, once this site is the secondary and has set its own writes aside. */
     void resolve() throws ObjectStoreException {
-        if (diverged && isActive()) {
+        if (diverged) {
             record.setFlag(SyncRecord.DIVERGED_SETTINGS, true);
             new WithheldShreds(site).beginRejoin();
         }
@@ -193,10 +188,6 @@ public final class SiteTimeline {
                 ? Optional.of(PEER_DIVERGED_MESSAGE)
                 : revertNoticed.filter(recoveryPoint::isBefore).map(_ -> "this site was reverted to an earlier state,"
                         + " and is catching up with the primary; do not fail over until this alarm ends");
-    }
-
-    private boolean isActive() {
-        return site.directory().levels().current().isAtLeast(FormatLevel.V26);
     }
 
     private Stored load() {

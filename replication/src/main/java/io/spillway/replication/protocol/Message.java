@@ -7,11 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import io.spillway.cluster.account.SealedAccessKeys.SharedKey;
-import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
@@ -41,8 +40,6 @@ import io.spillway.replication.status.VerificationReport;
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "@")
 @JsonSubTypes({@JsonSubTypes.Type(value = Message.Heartbeat.class, name = "beat"),
         @JsonSubTypes.Type(value = Message.Accounts.class, name = "accounts"),
-        @JsonSubTypes.Type(value = Message.Functions.class, name = "functions"),
-        @JsonSubTypes.Type(value = Message.MissingRows.class, name = "missing-rows"),
         @JsonSubTypes.Type(value = Message.GetContainerState.class, name = "where"),
         @JsonSubTypes.Type(value = Message.ApplySection.class, name = "take"),
         @JsonSubTypes.Type(value = Message.RollBack.class, name = "go-back"),
@@ -97,6 +94,7 @@ public sealed interface Message {
      *
      * @param complete the recovery point: the secondary has every earlier change, except late objects
      * @param finding the result of the secondary's switchover request, if any
+     * @param marks absent below format level 26, which is how such a primary is recognized
      * @param blocked the object that each of the first blocked buckets waits for; absent below format level 27
      */
     record Heartbeat(ClusterId site, Role role, long epoch, Instant complete, Optional<SwitchoverVerdict> finding,
@@ -110,6 +108,7 @@ public sealed interface Message {
      * @param readable the fingerprints of the targets that it reads, by name
      * @param level its format level; absent at format 23
      * @param changes its divergent metadata changes; absent at format 23
+     * @param marks absent below format level 26
      */
     record SiteState(Role role, long epoch, Optional<SwitchoverRequest> wish, long left, Map<String, String> readable,
             Optional<Integer> level, Optional<DivergentChange.Count> changes,
@@ -149,7 +148,7 @@ public sealed interface Message {
     }
 
     /**
-     * The replicated state that belongs to no container.
+     * Announces the primary's buckets.
      *
      * @param as its epoch and position; older messages are rejected afterwards
      * @param containers the replicated containers
@@ -157,18 +156,19 @@ public sealed interface Message {
      * @param patterns select the containers to replicate
      * @param strict the only buckets that a release below format level 27 would keep in order
      * @param targetKeys the encryption keys of targets, if both sites read any
-     * @param identities IAM documents by account and ID; absent below format level 24
-     * @param bucketsOnly present if keys, limits and identities are sent as {@link Settings}, and are empty here
      * @param coverage the buckets that are not sent; absent from releases below format level 27
      * @param rootKey the ID and fingerprint of the sender's root key
      * @param rules absent below format level 27
      */
-    record Accounts(AccountsVersion as, List<SharedKey> keys, Map<String, Map<Limit, Long>> limits,
-            List<ContainerEntry> containers,
-            List<ContainerRef> others, List<String> patterns, List<String> strict,
-            Optional<String> targetKeys, Optional<Map<String, Map<String, String>>> identities,
-            Optional<Boolean> bucketsOnly, Optional<Coverage> coverage,
+    record Accounts(AccountsVersion as, List<ContainerEntry> containers, List<ContainerRef> others,
+            List<String> patterns, List<String> strict, Optional<String> targetKeys, Optional<Coverage> coverage,
             Optional<String> rootKey, Optional<ReplicationRules> rules) implements SiteRequest {
+        /** The release of format 26 requires these fields. Without the flag it would delete its access keys. */
+        @JsonAnyGetter
+        public Map<String, Object> fieldsForFormat26() {
+            return Map.of("keys", List.of(), "limits", Map.of(), "bucketsOnly", true);
+        }
+
         @Override
         public String toString() {
             return "the accounts as of " + as;
@@ -200,22 +200,6 @@ public sealed interface Message {
             return new AccountsApplied(problems, kept, copies, id);
         }
     }
-
-    /**
-    * The rows of functions, from format level 24.
-    *
-    * @param digests of all rows, by name; empty where any content will do
-    * @param rows some of those that the standby reported missing
-    */
-    record Functions(AccountsVersion as, Map<String, String> digests, Map<String, String> rows) implements SiteRequest {
-        @Override
-        public String toString() {
-            return "the functions as of " + as;
-        }
-    }
-
-    /** The rows that the standby needs, in the order in which to send them. */
-    record MissingRows(List<String> names) implements Response {}
 
     record Settings(SettingsMessage body) implements SiteRequest, Response {}
 
@@ -253,9 +237,9 @@ public sealed interface Message {
     /**
      * The section was not applied, because the data of these versions must be sent first.
      *
-     * @param streams the maximum concurrent {@link Pieces}; absent from releases that know only {@link Bytes}
+     * @param streams the maximum concurrent {@link Pieces}
      */
-    record MissingVersions(List<MissingVersion> versions, Optional<Integer> streams) implements Response {}
+    record MissingVersions(List<MissingVersion> versions, int streams) implements Response {}
 
     /** Asks which bytes a later section will lack, and changes nothing. The answer is {@link MissingVersions}. */
     record Preview(ContainerRef container, List<Item.Version> versions,
@@ -293,7 +277,8 @@ public sealed interface Message {
      * The encryption keys of targets, for a secondary that cannot read them. A key may be newer than the last
      * {@link Accounts}.
      *
-     * @param shredded an account whose keys are all to be destroyed. The response is a {@link KeyReport}; releases below format level 27 send {@link Ack}
+     * @param shredded an account whose keys are all to be destroyed. The response is a {@link KeyReport}; releases
+     *        below format level 27 send {@link Ack}
      */
     record TargetKeys(String keys, Optional<AccountName> shredded) implements SiteRequest {
         @Override
@@ -317,21 +302,23 @@ public sealed interface Message {
      */
     record MissingVersion(VersionId version, int staged) {}
 
-    /** A piece of an object that is not small. Its bytes travel behind the CBOR, see {@link MessageFormat}. */
-    record Bytes(ContainerRef container, VersionId version, Piece piece, @JsonIgnore ByteBuffer bytes)
-            implements
-                ContainerRequest,
-                Response {}
+    /** The response to {@link FetchLateBytes}. Its bytes travel behind the CBOR, see {@link MessageFormat}. */
+    record Bytes(ContainerRef container, VersionId version, Piece piece,
+            @JsonIgnore ByteBuffer bytes) implements Response {}
 
-    /** An acknowledgement with a count: the bytes received of a metachunk, or the items processed. */
+    /** An acknowledgement with the count of the items processed. */
     record Ack(long bytes) implements Response {}
 
     /** Offers the primary role to the secondary, after the sender has stopped writes and sent all changes. */
     record OfferPrimaryRole(long epoch) implements SiteRequest {}
 
-    /** Requests from the former primary a version whose data never reached the promoted site. */
+    /**
+     * Requests from the former primary a version whose data never reached the promoted site.
+     *
+     * @param level the sender's format level, without which the release of format 26 withholds encrypted versions
+     */
     record FetchLateVersion(ContainerRef container, ObjectKey key, VersionId slot,
-            Optional<Integer> level) implements ContainerRequest {}
+            int level) implements ContainerRequest {}
 
     /**
      * The response to {@link FetchLateVersion}.
@@ -386,9 +373,13 @@ public sealed interface Message {
     record ResolveChanges(ContainerRef container, List<Long> ids,
             DivergentChange.Scope scope) implements ContainerRequest {}
 
-    /** Requests a piece of a divergent version, from a byte offset. */
+    /**
+     * Requests a piece of a divergent version, from a byte offset.
+     *
+     * @param level the sender's format level, without which the release of format 26 withholds encrypted versions
+     */
     record ReadDivergent(ContainerRef container, ContainerName bucket, ObjectKey key, VersionId version, long from,
-            Optional<Integer> level) implements SiteRequest {}
+            int level) implements SiteRequest {}
 
     /**
      * A piece of a divergent version.

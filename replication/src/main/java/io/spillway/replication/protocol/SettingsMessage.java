@@ -9,9 +9,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.spillway.replication.status.SettingDifference;
 
-/**
- * How the primary reads and changes the secondary's settings, from format level 25. Entries are named {@code KIND/ID}.
- */
+/** How the primary reads and changes the secondary's settings. Entries are named {@code KIND/ID}. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "@")
 @JsonSubTypes({@JsonSubTypes.Type(value = SettingsMessage.Read.class, name = "read"),
         @JsonSubTypes.Type(value = SettingsMessage.Outline.class, name = "outline"),

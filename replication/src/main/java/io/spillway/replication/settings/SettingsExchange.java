@@ -36,7 +36,7 @@ import static io.spillway.replication.settings.SettingsMerge.ABSENT;
 /** One comparison of both sites' settings, and the transfer of the differences. */
 final class SettingsExchange {
     /** This many differences fit in a log entry. */
-    static final int MAX_REPORTED = 100;
+    private static final int MAX_REPORTED = 100;
     static final String CONFIGURATION = "configuration/";
     static final String EXEMPTIONS = "exemptions-due";
     /** Each entry takes the receiver up to four commits, and a call has 30 seconds. */
@@ -74,10 +74,7 @@ final class SettingsExchange {
         if (peerOutline.led()) {
             pull();
         } else if (peerOutline.baseEpoch() == 0 && followsAnyBucket()) {
-            local.record().setFlag(EXEMPTIONS, true);
-            if (epoch > 1) {
-                absorbCounters();
-            }
+            migrateFromLevel24(epoch);
         }
         if (peerOutline.led() || peerOutline.baseEpoch() != epoch) {
             Map<String, String> changes = new HashMap<>(base);
@@ -151,8 +148,19 @@ final class SettingsExchange {
         localOutline = local.outline();
     }
 
+    /**
+     * Migrates a pair that has replicated buckets but never settings, as at format levels 23 and 24. Stored state
+     * triggers this, so the sites may be upgraded in any order and at any interval.
+     */
+    private void migrateFromLevel24(long epoch) throws IOException, ObjectStoreException {
+        local.record().setFlag(EXEMPTIONS, true);
+        if (epoch > 1) {
+            migrateCounters();
+        }
+    }
+
     /** The secondary was the primary at some time below format level 25, when each site counted for itself. */
-    private void absorbCounters() throws IOException, ObjectStoreException {
+    private void migrateCounters() throws IOException, ObjectStoreException {
         for (String name : names()) {
             if (local.table(name).kind().site() == StateKind.Site.COUNTERS) {
                 Optional<String> counted = callPeer(new SettingsMessage.Fetch(List.of(name)), Values.class).values()

@@ -21,7 +21,6 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 import io.spillway.cluster.api.digest.Digests;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -83,10 +82,6 @@ public final class SettingsReplica {
         return record;
     }
 
-    public boolean isSupported() {
-        return site.directory().levels().current().isAtLeast(FormatLevel.V25);
-    }
-
     static String kindOf(String name) {
         return name.substring(0, name.indexOf('/') + 1);
     }
@@ -124,7 +119,6 @@ public final class SettingsReplica {
     }
 
     public synchronized SettingsMessage handle(SettingsMessage request) throws IOException, ObjectStoreException {
-        site.directory().levels().require(FormatLevel.V25, "Replicating settings");
         switch (request) {
             case SettingsMessage.Read(long epoch, String name, boolean consent) -> {
                 requireEpoch(epoch);
@@ -192,13 +186,7 @@ public final class SettingsReplica {
         long epoch = record.find(EPOCH).map(Long::parseLong).orElse(0L);
         Map<String, String> base = record.list(SyncRecord.BASE_PREFIX);
         if (epoch == 0 && !record.has(WAS_PRIMARY)) {
-            Predicate<AccountName> shared = sharedBefore.get();
-            digests.forEach((name, digest) -> {
-                if (table(name).kind().site() == StateKind.Site.MIRRORED
-                        && shared.test(new AccountName(ownerOf(name)))) {
-                    base.put(name, digest);
-                }
-            });
+            migrateBase(digests, base);
         }
         return new Outline(ticket, kinds, digests, base, epoch, record.has(WAS_PRIMARY),
                 digests.keySet().stream().filter(name -> table(name).isPinned(idOf(name))).collect(Collectors.toSet()),
@@ -209,6 +197,19 @@ public final class SettingsReplica {
                 site.targets().destroyedKeys(),
                 Optional.of(true).filter(_ -> record.has(SyncRecord.DIVERGED_SETTINGS)),
                 Optional.of(site.keys().roots().listReplaced()).filter(_ -> namespace.isDefault()));
+    }
+
+    /**
+     * Format levels 23 and 24 stored no base, but the secondary's entries of replicated accounts were the primary's.
+     * With them as the base, what the primary has deleted since is deleted here too.
+     */
+    private void migrateBase(Map<String, String> digests, Map<String, String> base) {
+        Predicate<AccountName> shared = sharedBefore.get();
+        digests.forEach((name, digest) -> {
+            if (table(name).kind().site() == StateKind.Site.MIRRORED && shared.test(new AccountName(ownerOf(name)))) {
+                base.put(name, digest);
+            }
+        });
     }
 
     private Map<String, String> digests(String kind) {

@@ -3,13 +3,10 @@ package io.spillway.replication.settings;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.replication.protocol.Link;
 import io.spillway.replication.site.SiteContext;
@@ -27,10 +24,8 @@ public final class SettingsSync {
     private final SiteContext site;
     private final SettingsReplica local;
     private final Link link;
-    private volatile int peerLevel;
     private volatile long comparedEpoch;
     private volatile Optional<SettingsExchange> unfinished = Optional.empty();
-    private volatile List<SettingDifference> withheld = List.of();
     private Object sentStamp = new Object();
     private Instant nextCompareAt = Instant.EPOCH;
 
@@ -43,15 +38,6 @@ public final class SettingsSync {
         this.site = site;
         this.local = local;
         this.link = link;
-    }
-
-    public void setPeerLevel(int level) {
-        peerLevel = level;
-    }
-
-    /** Returns whether both sites are at format level 25 or later, which replicates settings. */
-    public boolean isActive() {
-        return local.isSupported() && peerLevel >= FormatLevel.V25.number();
     }
 
     /** Whether the secondary has objects from before format level 25, which lack their exemptions and last reads. */
@@ -69,7 +55,7 @@ public final class SettingsSync {
 
     /** Returns the settings that differ between the sites, blocking ones first. */
     public List<SettingDifference> differences() {
-        return local.differences().orElse(withheld);
+        return local.differences().orElse(List.of());
     }
 
     /** Names the first stored setting that a failover would lose or undo. */
@@ -106,20 +92,9 @@ public final class SettingsSync {
         Object stamp = site.directory().settingsStamp();
         sentStamp = new Object();
         nextCompareAt = site.clock().instant().plus(COMPARE_INTERVAL);
-        if (isActive()) {
-            var exchange = new SettingsExchange(site, local, link, peer);
-            exchange.plan();
-            send(exchange);
-        } else {
-            withheld = local.outline().digests().keySet().stream()
-                    .filter(name -> local.table(name).kind().site() == StateKind.Site.COPIED)
-                    .map(name -> new SettingDifference(name,
-                            "it is not replicated below format level 25; upgrade both sites, and run"
-                                    + " there: spillway cluster upgrade finish",
-                            local.protects(name)))
-                    .sorted(Comparator.comparing(difference -> !difference.blocking()))
-                    .limit(SettingsExchange.MAX_REPORTED).toList();
-        }
+        var exchange = new SettingsExchange(site, local, link, peer);
+        exchange.plan();
+        send(exchange);
         sentStamp = stamp;
         comparedEpoch = peer.epoch();
     }
@@ -137,7 +112,6 @@ public final class SettingsSync {
 
     /** Lets target credentials travel, or removes those that the secondary has received. */
     public synchronized void setConsent(Site peer, boolean given) throws IOException, ObjectStoreException {
-        site.directory().levels().require(FormatLevel.V25, "Sharing target credentials");
         local.record().setFlag(SettingsReplica.CONSENT, given);
         compare(peer);
     }
@@ -148,9 +122,6 @@ public final class SettingsSync {
 
     /** Gives both sites one site's entry, or its absence. */
     public synchronized void resolve(Site peer, String name, Side keep) throws IOException, ObjectStoreException {
-        if (!isActive()) {
-            throw new IOException("both sites must answer and have format level 25; see: spillway site status");
-        }
         List<SettingDifference> refused = new SettingsExchange(site, local, link, peer).resolve(name, keep);
         compare(peer);
         if (!refused.isEmpty()) {

@@ -47,12 +47,10 @@ public final class TargetClaims {
 
     /** Records a claim on each target. Call it before this site becomes the primary of an epoch. */
     public void recordClaims(long epoch) throws ObjectStoreException {
-        if (settings.isSupported()) {
-            results.clear();
-            record.setFlag(SettingsReplica.WAS_PRIMARY, true);
-            for (String target : settings.ids(StateKind.TARGETS)) {
-                record.put(CLAIM_PREFIX + target, Optional.of(Long.toString(epoch)));
-            }
+        results.clear();
+        record.setFlag(SettingsReplica.WAS_PRIMARY, true);
+        for (String target : settings.ids(StateKind.TARGETS)) {
+            record.put(CLAIM_PREFIX + target, Optional.of(Long.toString(epoch)));
         }
     }
 

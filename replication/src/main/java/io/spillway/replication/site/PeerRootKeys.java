@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.digest.Digests;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.registry.SyncRecord;
 
@@ -36,9 +35,9 @@ public final class PeerRootKeys {
                                 8));
     }
 
-    /** Records the ID of the key that the peer has named. Releases from format level 25 on ignore the row. */
+    /** Records the ID of the key that the peer has named. The release of format 26 ignores the row. */
     public void remember(Optional<String> named) throws ObjectStoreException {
-        if (named.isPresent() && site.directory().levels().current().isAtLeast(FormatLevel.V25)) {
+        if (named.isPresent()) {
             String id = named.get().split("/", 2)[0];
             record.setFlag(ROW_PREFIX + id, !site.keys().isRoot(id) || named.equals(own()));
         }

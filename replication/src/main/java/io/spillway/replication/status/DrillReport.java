@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * @param complete its recovery point, which excludes late objects
  * @param took how long the drill took
  * @param keys the number of access keys that clients could use
- * @param problems with settings and targets; a site below format level 25 sends none
+ * @param problems with settings and targets; absent if only object data was examined
  * @param ungoverned replicated buckets without a policy there
  */
 public record DrillReport(Instant at, Instant complete, Duration took, long keys, List<BucketDrill> buckets,

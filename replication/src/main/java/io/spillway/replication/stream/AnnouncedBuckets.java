@@ -5,11 +5,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -29,7 +27,7 @@ import io.spillway.replication.status.Coverage;
  * @param readable whether no bucket is damaged
  */
 record AnnouncedBuckets(List<ContainerEntry> sent, List<ContainerRef> others, Set<AccountName> accounts,
-        Map<String, Map<Limit, Long>> limits, Coverage coverage, boolean readable) {
+        Coverage coverage, boolean readable) {
     static AnnouncedBuckets collect(SiteContext siteContext, ReplicatedBuckets replicatedBuckets, Site site)
             throws ObjectStoreException {
         SiteDirectory directory = siteContext.directory();
@@ -40,9 +38,7 @@ record AnnouncedBuckets(List<ContainerEntry> sent, List<ContainerRef> others, Se
         List<ContainerEntry> unselected = new ArrayList<>();
         List<ContainerEntry> excluded = new ArrayList<>();
         Set<AccountName> there = new HashSet<>();
-        Map<String, Map<Limit, Long>> limits = new TreeMap<>();
         for (AccountName account : siteContext.accounts()) {
-            limits.put(account.value(), directory.ownLimits(account));
             for (ContainerEntry container : directory.containersOf(account)) {
                 // A bucket received from the peer is replicated back until an operator changes the selection.
                 if (isDamaged(stream, container)) {
@@ -74,7 +70,7 @@ record AnnouncedBuckets(List<ContainerEntry> sent, List<ContainerRef> others, Se
                 names(damaged.getOrDefault(true, List.of()).stream()),
                 names(sent.stream()
                         .filter(bucket -> siteContext.selector().isGoverned(bucket.account(), bucket.name()))));
-        return new AnnouncedBuckets(sent, others, there, limits, covered, unreadable.isEmpty());
+        return new AnnouncedBuckets(sent, others, there, covered, unreadable.isEmpty());
     }
 
     private static List<String> names(Stream<ContainerEntry> containers) {

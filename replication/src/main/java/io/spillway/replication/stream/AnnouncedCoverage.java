@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.format.FormatFeature;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.command.Cbor;
@@ -15,7 +14,7 @@ import io.spillway.replication.status.Coverage;
 
 /**
  * The secondary's record of the buckets that it does not get. It is stored, because a lost primary cannot repeat its
- * announcement. A restart forgets the refused buckets below format level 25, and the others below level 27.
+ * announcement. Without {@link FormatFeature#PEER_RECORDS}, a restart forgets all but the refused buckets.
  */
 public final class AnnouncedCoverage {
     private static final String REFUSED_ROW = "refused";
@@ -49,18 +48,15 @@ public final class AnnouncedCoverage {
     void replace(Message.Accounts accounts, List<String> refused) throws ObjectStoreException {
         Coverage coverage = accounts.coverage().orElseGet(() -> ofEarlierRelease(accounts)).withRefused(refused);
         long epoch = accounts.as().epoch();
-        FormatLevel level = directory.levels().current();
-        if (level.isAtLeast(FormatLevel.V25)) {
-            record.put(REFUSED_ROW, refused.isEmpty() ? Optional.empty() : Optional.of(String.join("\n", refused)));
-        }
-        if (level.has(FormatFeature.PEER_RECORDS)) {
+        record.put(REFUSED_ROW, refused.isEmpty() ? Optional.empty() : Optional.of(String.join("\n", refused)));
+        if (directory.levels().has(FormatFeature.PEER_RECORDS)) {
             record.put(COVERAGE_ROW,
                     Optional.of(Cbor.encodeBase64(new Announced(epoch, coverage.abbreviate(MAX_STORED_NAMES)))));
         }
         latest = Optional.of(new Announced(epoch, coverage));
     }
 
-    /** An earlier release tells only how many other buckets it has. */
+    /** The release of format 26 tells only how many other buckets it has. */
     private static Coverage ofEarlierRelease(Message.Accounts accounts) {
         return accounts.others().isEmpty()
                 ? Coverage.EMPTY

@@ -85,8 +85,7 @@ final class Backfill {
 
     private void fetch(ContainerRef container, LateSlot slot) throws IOException, ObjectStoreException {
         int level = site.directory().levels().current().number();
-        Message.Response answer = callPeer(
-                new Message.FetchLateVersion(container, slot.key(), slot.slot(), Optional.of(level)));
+        Message.Response answer = callPeer(new Message.FetchLateVersion(container, slot.key(), slot.slot(), level));
         if (answer instanceof Message.LateVersion(Optional<Item.Version> lent, Optional<String> keys)
                 && lent.isPresent()) {
             if (keys.isPresent()) {

@@ -9,14 +9,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
-import io.spillway.cluster.directory.NamespaceCommand.LimitAccount;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
@@ -47,7 +44,7 @@ final class BucketAdopter {
         this.coverage = coverage;
     }
 
-    /** Applies the announced buckets and account limits, and reports the buckets that cannot be replicated. */
+    /** Applies the announced buckets, and reports those that cannot be replicated. */
     Message.AccountsApplied adopt(Message.Accounts accounts) throws ObjectStoreException {
         Map<String, String> problems = new TreeMap<>();
         List<String> kept = new ArrayList<>();
@@ -55,8 +52,8 @@ final class BucketAdopter {
         for (ContainerEntry container : accounts.containers()) {
             String name = container.name().value();
             // A rollback may have brought a deleted bucket back.
-            if (directory.findContainer(container.ref()).filter(known -> known.state() != ContainerEntry.State.DRAINING
-                    || !directory.levels().current().isAtLeast(FormatLevel.V25)).isEmpty()) {
+            if (directory.findContainer(container.ref()).filter(known -> known.state() != ContainerEntry.State.DRAINING)
+                    .isEmpty()) {
                 // A dropped bucket's file no longer tells which of its arrivals were swept as orphans.
                 chunks.discardUncommitted(container.ref()::equals);
                 problem(directory.adoptContainer(container)).ifPresent(problem -> problems.put(name,
@@ -80,7 +77,6 @@ final class BucketAdopter {
         for (ContainerRef other : accounts.others()) {
             Optional<String> _ = updateRetention(other, /* isSent= */ false);
         }
-        accounts.limits().forEach((account, limits) -> applyLimits(new AccountName(account), limits));
         coverage.replace(accounts, accounts.containers().stream().map(container -> container.name().value())
                 .filter(problems::containsKey).sorted().toList());
         return new Message.AccountsApplied(problems, kept, accounts.others().stream()
@@ -211,16 +207,6 @@ final class BucketAdopter {
             return !stream.isWriting(container);
         } catch (ObjectStoreException _) {
             return false;
-        }
-    }
-
-    private void applyLimits(AccountName account, Map<Limit, Long> limits) {
-        Map<Limit, Long> now = directory.ownLimits(account);
-        for (Limit limit : Limit.values()) {
-            if (!Optional.ofNullable(now.get(limit)).equals(Optional.ofNullable(limits.get(limit)))) {
-                Outcome _ = directory.propose(
-                        new LimitAccount(account, limit, Optional.ofNullable(limits.get(limit))));
-            }
         }
     }
 }

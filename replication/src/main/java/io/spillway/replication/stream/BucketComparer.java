@@ -7,7 +7,6 @@ import java.util.Set;
 
 import io.spillway.cluster.api.change.ChangeLog.Mark;
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.Section;
@@ -31,16 +30,13 @@ final class BucketComparer {
     private final Link link;
     private final SharedTargets shared;
     private final PeerProgress peer;
-    private final SectionSource sections;
     private final ChangeSender sender;
 
-    BucketComparer(SiteDirectory directory, Link link, SharedTargets shared, PeerProgress peer, SectionSource sections,
-            ChangeSender sender) {
+    BucketComparer(SiteDirectory directory, Link link, SharedTargets shared, PeerProgress peer, ChangeSender sender) {
         this.directory = directory;
         this.link = link;
         this.shared = shared;
         this.peer = peer;
-        this.sections = sections;
         this.sender = sender;
     }
 
@@ -76,9 +72,8 @@ final class BucketComparer {
                             + " although it was sent again, which is a bug; please report it");
                 }
             }
-            boolean lacksExemptions = sections.peerHas(FormatLevel.V25)
-                    && (!pair.here.exemptions().equals(pair.there.exemptions())
-                            || withReads && !pair.here.reads().equals(pair.there.reads()));
+            boolean lacksExemptions = !pair.here.exemptions().equals(pair.there.exemptions())
+                    || withReads && !pair.here.reads().equals(pair.there.reads());
             if (pair.equal() && (lacksExemptions || points && pair.peerHasMorePointers())) {
                 resendRange(container, after.isPresent() ? after : markBeforeFirst(container),
                         pair.here.stretch().last());
@@ -96,8 +91,7 @@ final class BucketComparer {
 
     private record Compared(Check here, Check there) {
         boolean equal() {
-            return here.digest().equals(there.digest()) && (here.settings().isEmpty() || there.settings().isEmpty()
-                    || here.settings().equals(there.settings()));
+            return here.digest().equals(there.digest()) && here.settings().equals(there.settings());
         }
 
         /**

@@ -13,7 +13,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.ClusterNode;
-import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.location.Location;
@@ -22,7 +21,6 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
-import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.ObjectCommand.BeginWrite;
 import io.spillway.cluster.directory.ObjectCommand.StageMetachunks;
@@ -40,7 +38,7 @@ import io.spillway.cluster.store.ArrivingChunks;
 import io.spillway.replication.protocol.Message;
 import io.spillway.replication.site.LocalTargets;
 
-/** Applies the primary's account and container changes at the secondary. */
+/** Applies the primary's container changes at the secondary. */
 public final class ChangeReceiver {
     private static final int MAX_LATE_SLOTS_PER_RESPONSE = 100;
 
@@ -48,21 +46,18 @@ public final class ChangeReceiver {
     private final DirectoryStream stream;
     private final ArrivingChunks chunks;
     private final PieceReceiver pieces;
-    private final SealedAccessKeys keys;
     private final PointerVerifier pointerVerifier;
     private final LocalTargets localTargets;
     private final NamespaceName namespace;
     private final AnnouncedCoverage coverage;
     private final BucketAdopter buckets;
 
-    public ChangeReceiver(NamespaceName namespace, ClusterNode node, SealedAccessKeys keys,
-            PointerVerifier pointerVerifier,
+    public ChangeReceiver(NamespaceName namespace, ClusterNode node, PointerVerifier pointerVerifier,
             LocalTargets localTargets) {
         this.directory = node.directory();
         this.stream = directory.stream();
         this.chunks = node.arriving();
         this.pieces = new PieceReceiver(directory, chunks);
-        this.keys = keys;
         this.pointerVerifier = pointerVerifier;
         this.localTargets = localTargets;
         this.namespace = namespace;
@@ -158,7 +153,7 @@ public final class ChangeReceiver {
                 }
             }
             if (!lacking.isEmpty()) {
-                return new Message.MissingVersions(lacking, Optional.of(Message.Pieces.STREAMS));
+                return new Message.MissingVersions(lacking, Message.Pieces.STREAMS);
             }
             Standing there = stream.applySection(container, section, pieces.stageOverflow(container, section, arrived));
             arrived.forEach(each -> chunks.markCommitted(container, each.write()));
@@ -175,7 +170,7 @@ public final class ChangeReceiver {
                     classifyVersion(preview.container(), version, new ArrayList<>(), lacking);
                 }
             }
-            return new Message.MissingVersions(lacking, Optional.of(Message.Pieces.STREAMS));
+            return new Message.MissingVersions(lacking, Message.Pieces.STREAMS);
         });
     }
 
@@ -261,11 +256,8 @@ public final class ChangeReceiver {
             if (version.filter(found -> Envelope.isIn(found.head().attributes())).isEmpty()) {
                 return new Message.LateVersion(version, Optional.empty());
             }
-            // An older site cannot decrypt it, so the object stays late until its upgrade.
-            return wanted.level().orElse(0) < Envelope.requiredLevel(version.orElseThrow().head().attributes()).number()
-                    ? new Message.LateVersion(Optional.empty(), Optional.empty())
-                    : new Message.LateVersion(version, directory.findContainer(wanted.container())
-                            .map(entry -> localTargets.sseKeys(Set.of(entry.account()))));
+            return new Message.LateVersion(version, directory.findContainer(wanted.container())
+                    .map(entry -> localTargets.sseKeys(Set.of(entry.account()))));
         });
     }
 
@@ -299,16 +291,15 @@ public final class ChangeReceiver {
 
     /** Fetches one metachunk, and returns the offset of the next. */
     private long fetchMetachunk(ContainerRef container, Item.Version version, long offset, PieceSource source)
-            throws IOException {
+            throws IOException, ObjectStoreException {
         long at = 0;
         while (true) {
             Message.Bytes bytes = source.fetch(new Message.FetchLateBytes(container, version, offset, at));
             int length = bytes.bytes().remaining();
-            if (length == 0 || !(receive(bytes) instanceof Message.Ack(long here)
-                    && here == at + length)) {
+            if (length == 0 || bytes.piece().at() != at || !pieces.receive(bytes)) {
                 throw new IOException(version.key() + " cannot be fetched completely from the other site");
             }
-            at = here;
+            at += length;
             if (at == bytes.piece().length()) {
                 return offset + at;
             }
@@ -324,29 +315,14 @@ public final class ChangeReceiver {
         return inReplicatedContainer(container, () -> stateResponse(container, stream.rollBackTo(container, position)));
     }
 
-    public Message.Response receive(Message.Bytes piece) {
-        try {
-            return pieces.receive(piece);
-        } catch (ObjectStoreException e) {
-            return failed(e);
-        }
-    }
-
-    /**
-     * The accounts that the primary may shred. Below format level 25, also those whose keys, identities and functions
-     * are its own.
-     */
-    public Predicate<AccountName> followingAccounts(List<ContainerEntry> coming) {
+    /** Selects the accounts that the primary may shred: those with a replicated bucket, and those with no bucket. */
+    public Predicate<AccountName> followingAccounts() {
         Set<AccountName> shared = sharedAccounts();
-        coming.forEach(container -> shared.add(container.account()));
         return account -> shared.contains(account)
                 || (namespace.contains(account) && directory.containersOf(account).isEmpty());
     }
 
     public Message.AccountsApplied receive(Message.Accounts accounts) throws ObjectStoreException {
-        if (accounts.bucketsOnly().isEmpty()) {
-            keys.replaceKeys(accounts.keys(), followingAccounts(accounts.containers()));
-        }
         return buckets.adopt(accounts);
     }
 

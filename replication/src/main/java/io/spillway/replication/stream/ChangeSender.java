@@ -157,7 +157,7 @@ public final class ChangeSender {
         next = next.isPresent() ? next : sections.next(container, now, wanted, unsendable);
         while (next.isPresent()) {
             Section section = next.get();
-            sections.requireLevel(section);
+            sections.requireApplicable(section);
             boolean inOrder = sections.isOrdered(container);
             boolean mayLackKeys = !sentKeys;
             // Whether the next time slice can resume here, although it will not know which objects failed in this one.
@@ -200,7 +200,7 @@ public final class ChangeSender {
                     peer.recordAccepted(container, section, now);
                     canYield = true;
                 }
-                case Message.MissingVersions(List<Message.MissingVersion> versions, Optional<Integer> streams) -> {
+                case Message.MissingVersions(List<Message.MissingVersion> versions, int streams) -> {
                     Map<VersionId, String> overtaken = inOrder
                             ? Map.of()
                             : overwrittenTooOften(section, versions,
@@ -209,7 +209,7 @@ public final class ChangeSender {
                     List<Message.MissingVersion> sent = versions.stream()
                             .filter(lacking -> !overtaken.containsKey(lacking.version())).toList();
                     uploader.start(container, section, new Message.MissingVersions(sent, streams));
-                    if (streams.isPresent() && !contended.contains(container)) {
+                    if (!contended.contains(container)) {
                         sendAhead(container, now, section);
                     }
                     Map<VersionId, String> left = uploader.await(sent, inOrder ? timeouts.timeSlice : timeouts.bytes);

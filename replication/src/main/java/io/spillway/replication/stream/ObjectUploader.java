@@ -133,12 +133,12 @@ public final class ObjectUploader implements AutoCloseable {
         return pieces.state();
     }
 
-    /** How many bytes of objects a section should wait for; 0 for as few as earlier releases expect. */
+    /** How many bytes of objects a section should wait for; 0, for a few objects, until the first upload. */
     long sectionDataBytes() {
         long containers = uploads.values().stream().filter(upload -> !upload.result.isDone()).map(Upload::container)
                 .distinct().count();
         double rate = lane().bytesPerSecond();
-        return pieces.isSerial()
+        return !pieces.hasStreamLimit()
                 ? 0
                 : (long) (SECTION_SECONDS * Math.min(limit.bytesPerSecond(), rate > 0 ? rate : INITIAL_BYTES_PER_SECOND)
                         / Math.max(1, containers));
@@ -216,8 +216,7 @@ public final class ObjectUploader implements AutoCloseable {
             var _ = upload.result.thenRun(() -> pins.release(item.version()));
             long size = item.head().storedSize();
             meter.recordQueued(container, size, upload.arrived());
-            if (pieces.isSerial() || item.pointer().isPresent() || item.metachunks() > 1
-                    || size > Message.Pieces.MAX_BYTES / 2) {
+            if (item.pointer().isPresent() || item.metachunks() > 1 || size > Message.Pieces.MAX_BYTES / 2) {
                 (size < large ? readers : readersOfLarge).execute(() -> send(upload));
                 continue;
             }

@@ -6,7 +6,6 @@ import java.util.Optional;
 import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.registry.SyncRecord;
 import io.spillway.replication.protocol.Link;
 import io.spillway.replication.protocol.Message;
@@ -113,16 +112,8 @@ public final class PeerLevel {
         return reported >= feature.level().number();
     }
 
-    boolean canApply(Section section) {
-        return reported >= section.minimumLevel().number();
-    }
-
-    /** A peer of a lower level would drop what it does not know, and would count as complete. */
-    void requireCanApply(Section section) throws IOException {
-        if (!canApply(section)) {
-            throw new IOException("the bucket has objects or settings of format level "
-                    + section.minimumLevel().number() + ", and the other site has level " + reported
-                    + "; upgrade that site, then run there: spillway cluster upgrade finish");
-        }
+    /** Returns the level that the peer has last reported, which a later release may have introduced. */
+    int number() {
+        return reported;
     }
 }

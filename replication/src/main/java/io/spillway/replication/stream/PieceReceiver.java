@@ -40,11 +40,10 @@ final class PieceReceiver {
                 .orElseThrow(() -> new ObjectStoreException.Damaged("container " + container + " is not here"));
     }
 
-    Message.Ack receive(Message.Bytes message) throws ObjectStoreException {
-        boolean taken = chunks.receivePiece(entry(message.container()), message.version(), message.piece(),
-                message.bytes(),
+    /** Stores a piece of a backfill, and returns false unless it is the next one of its metachunk. */
+    boolean receive(Message.Bytes message) throws ObjectStoreException {
+        return chunks.receivePiece(entry(message.container()), message.version(), message.piece(), message.bytes(),
                 IN_ORDER);
-        return new Message.Ack(taken ? message.piece().at() + message.bytes().remaining() : 0);
     }
 
     Message.Received receive(Message.Pieces message) throws ObjectStoreException {

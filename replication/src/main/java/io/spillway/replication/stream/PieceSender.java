@@ -56,7 +56,8 @@ final class PieceSender implements AutoCloseable {
      */
     private final Deque<ByteBuffer> free = new ArrayDeque<>();
     private int inUse;
-    private volatile Optional<Integer> streams = Optional.empty();
+    /** The peer's limit on concurrent requests, or 0 until it has asked for data. */
+    private volatile int streams;
     private volatile Lane lane = new Lane(Message.Pieces.STREAMS);
 
     PieceSender(Link link, BandwidthLimit limit) {
@@ -65,23 +66,22 @@ final class PieceSender implements AutoCloseable {
     }
 
     /** Adopts the stream limit from the peer's latest response. */
-    synchronized void setStreamLimit(Optional<Integer> there) {
-        if (!there.equals(streams)) {
+    synchronized void setStreamLimit(int there) {
+        if (there != streams) {
             streams = there;
-            lane = new Lane(Math.min(Message.Pieces.STREAMS, there.orElse(Integer.MAX_VALUE)));
+            lane = new Lane(Math.min(Message.Pieces.STREAMS, there));
         }
     }
 
-    /** Whether the other site runs a release that takes the pieces of an object only one after the other. */
-    boolean isSerial() {
-        return streams.isEmpty();
+    boolean hasStreamLimit() {
+        return streams > 0;
     }
 
     /**
      * How many pieces of an object may be sent from its oldest unanswered one on. The other site holds them in memory.
      */
     int window() {
-        return Math.clamp(streams.orElse(1), 1, Message.Pieces.STREAMS);
+        return Math.clamp(streams, 1, Message.Pieces.STREAMS);
     }
 
     Lane.State state() {
@@ -182,24 +182,13 @@ final class PieceSender implements AutoCloseable {
 
         private List<Message.Reason> deliver(Lane.Slot slot, CompletableFuture<?> earlier)
                 throws IOException, InterruptedException, ExecutionException {
-            Message.Response answer;
-            Message.Pieces.Part first = parts.getFirst();
-            if (isSerial() && parts.size() == 1) {
+            Message.Response answer = sendWithRetries(slot);
+            if (answer instanceof Message.Received received && received.early()) {
                 var _ = earlier.get();
-                reusable = false;
-                answer = slot
-                        .call(() -> link.send(new Message.Bytes(container, first.version(), first.piece(), buffer)));
-                reusable = true;
-            } else {
                 answer = sendWithRetries(slot);
-                if (answer instanceof Message.Received received && received.early()) {
-                    var _ = earlier.get();
-                    answer = sendWithRetries(slot);
-                }
             }
             List<Message.Reason> failed = switch (answer) {
                 case Message.Received received when !received.early() -> received.failed();
-                case Message.Ack(long here) when here == first.piece().at() + first.length() -> List.of();
                 case Message.Failed(String reason) -> throw new IOException(reason);
                 case Message.Response _ -> throw new IOException("the other site has lost the object's earlier pieces");
             };

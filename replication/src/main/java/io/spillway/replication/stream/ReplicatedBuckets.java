@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.SealedSite.Role;
@@ -134,9 +133,7 @@ public final class ReplicatedBuckets {
     }
 
     void markRefused(ContainerEntry container) throws ObjectStoreException {
-        // An earlier release would not remove the mark.
-        if (directory.levels().current().isAtLeast(FormatLevel.V25) && stream.isWriting(container.ref())
-                && !wasRefused(container)) {
+        if (stream.isWriting(container.ref()) && !wasRefused(container)) {
             stream.retainReplica(container.ref(), REFUSED_MARK);
         }
     }

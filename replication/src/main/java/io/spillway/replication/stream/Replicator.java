@@ -18,14 +18,12 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.ChangeLog.Feed;
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Hardware;
@@ -79,7 +77,7 @@ public final class Replicator implements AutoCloseable {
     private final BucketComparer comparer;
     private final Backfill backfill;
     private final SharedTargetSync targets;
-    private final FunctionSync functions;
+    private final PeerLevel peerLevel;
     private final SettingsSync settings;
     private final AtomicBoolean sendsExemptions = new AtomicBoolean();
     private final ReplicatedBuckets replicatedBuckets;
@@ -110,13 +108,11 @@ public final class Replicator implements AutoCloseable {
     private Map<ContainerRef, Instant> laggingSince = new HashMap<>();
     private Instant lastRoundAt = Instant.EPOCH;
     private volatile @Nullable Announcement lastAnnouncement;
-    private volatile int peerLevel;
     private Instant announcedAt = Instant.EPOCH;
     private volatile boolean announcementIncomplete;
 
-    public Replicator(SiteContext siteContext, Link link, ChangeReceiver receiver, SettingsSync settings,
-            ChangeSender.Timeouts timeouts,
-            ExecutorService threads) {
+    public Replicator(SiteContext siteContext, Link link, PeerLevel peerLevel, ChangeReceiver receiver,
+            SettingsSync settings, ChangeSender.Timeouts timeouts, ExecutorService threads) {
         this.siteContext = siteContext;
         this.threads = threads;
         this.sites = siteContext.sites();
@@ -126,17 +122,17 @@ public final class Replicator implements AutoCloseable {
         this.settings = settings;
         this.replicatedBuckets = new ReplicatedBuckets(siteContext, this::stopReplicating, this::isRefused);
         this.targets = new SharedTargetSync(siteContext.targets(), link);
-        this.functions = new FunctionSync(siteContext.functions(), link);
+        this.peerLevel = peerLevel;
         this.meter = new SyncMeter(siteContext.namespace(), directory);
         this.rules = new StoredRules(siteContext);
         this.limit = new BandwidthLimit(siteContext, rules);
         this.uploader = new ObjectUploader(directory, siteContext.reader(), link, timeouts.large(), meter, limit);
         this.peer = new PeerProgress(directory, link, targets);
-        this.sections = new SectionSource(directory, this::isOrdered, targets, peer, uploader,
+        this.sections = new SectionSource(directory, this::isOrdered, targets, peer, peerLevel, uploader,
                 new BlockedBuckets(directory, siteContext.clock(), timeouts.late()));
         this.sender = new ChangeSender(directory, uploader, link, timeouts, siteContext.clock(), peer, sections,
                 targets, limit);
-        this.comparer = new BucketComparer(directory, link, targets, peer, sections, sender);
+        this.comparer = new BucketComparer(directory, link, targets, peer, sender);
         this.backfill = new Backfill(siteContext, receiver, link, timeouts.late());
         this.peerTimeout = timeouts.silence();
     }
@@ -166,26 +162,13 @@ public final class Replicator implements AutoCloseable {
         targets.setPeerTargets(there);
     }
 
-    public void setPeerLevel(int level) {
-        peerLevel = level;
-        sections.setPeerLevel(level);
-        settings.setPeerLevel(level);
-        targets.setPeerLevel(level);
-    }
-
-    /** Whether this site has IAM data that the standby's format level cannot store. */
-    public boolean withholdsIdentities() {
-        return lastAnnouncement != null && peerLevel < FormatLevel.V24.number()
-                && siteContext.identities().revisions().keySet().stream().anyMatch(siteContext.namespace()::contains);
-    }
-
     /** Starts sending all pending changes, and returns the peer's recovery point, which excludes late objects. */
     public Instant runRound(Site site) throws IOException, ObjectStoreException {
         Instant now = siteContext.clock().instant();
         Announcement accounts = new Announcement(directory.registryPosition(), site.buckets(), site.epoch(),
                 replicatedBuckets.selectionVersion(),
-                targets.keysHash(), peerLevel, site.strict(), rules.current());
-        if (!accounts.equals(lastAnnouncement) || needsReannouncement() && announcedAt.plus(REANNOUNCE_INTERVAL)
+                targets.keysHash(), peerLevel.number(), site.strict(), rules.current());
+        if (!accounts.equals(lastAnnouncement) || announcementIncomplete && announcedAt.plus(REANNOUNCE_INTERVAL)
                 .isBefore(now)) {
             announcementIncomplete = !announceAccounts(site);
             // Read the keys' hash again, because the keys depend on the buckets just announced.
@@ -196,9 +179,8 @@ public final class Replicator implements AutoCloseable {
         }
         settings.step(site);
         if (settings.owesExemptions() && sendsExemptions.compareAndSet(false, true)) {
-            threads.execute(() -> sendExemptions(site));
+            threads.execute(() -> migrateExemptions(site));
         }
-        functions.step();
         if (!backfillChecked) {
             replicatedBuckets.containers().forEach(container -> backfill.checkContainer(container.ref()));
             backfillChecked = true;
@@ -248,8 +230,8 @@ public final class Replicator implements AutoCloseable {
         return seeding;
     }
 
-    /** Sends the missing exemptions by running a verification, which resends what differs. */
-    private void sendExemptions(Site site) {
+    /** Sends the exemptions that format levels 23 and 24 did not replicate. A comparison resends what differs. */
+    private void migrateExemptions(Site site) {
         try {
             var _ = compareAll(site);
             settings.markExemptionsSent();
@@ -263,25 +245,7 @@ public final class Replicator implements AutoCloseable {
 
     /** Whether the last round found nothing to send, so that there is nothing to do until something changes. */
     public boolean isIdle() {
-        return laggingSince.isEmpty() && !needsReannouncement() && !functions.isSending() && !settings.isSending();
-    }
-
-    private boolean needsReannouncement() {
-        return announcementIncomplete || functions.problem().isPresent();
-    }
-
-    /** Whether functions are deployed here, and the standby's format level is too low to receive them. */
-    public boolean withholdsFunctions() {
-        return lastAnnouncement != null && peerLevel < FormatLevel.V24.number()
-                && siteContext.functions().names("").stream().anyMatch(name -> name.contains("/current/"));
-    }
-
-    /** Why the standby lacks functions of this site. */
-    public Optional<String> functionProblem() {
-        return lastAnnouncement != null && peerLevel < FormatLevel.V24.number()
-                && siteContext.functions().names("").stream().anyMatch(siteContext.namespace()::contains)
-                        ? Optional.of("upgrade the standby and run there: spillway cluster upgrade finish")
-                        : functions.problem();
+        return laggingSince.isEmpty() && !announcementIncomplete && !settings.isSending();
     }
 
     /** Returns the buckets with pending changes, an unfinished initial sync, or no successful send yet. */
@@ -375,7 +339,7 @@ public final class Replicator implements AutoCloseable {
 
     /** Clients wait during a switchover, so it starts only when just the latest changes remain to be sent. */
     public boolean isReadyForSwitchover(Instant complete) throws ObjectStoreException {
-        return !functions.isSending() && !settings.isSending() && !settings.owesExemptions()
+        return !settings.isSending() && !settings.owesExemptions()
                 && blocked().describe(Duration.ZERO).isEmpty()
                 && complete.plus(peerTimeout).isAfter(siteContext.clock().instant())
                 && unsyncedBuckets(Instant.MIN).stream()
@@ -415,13 +379,12 @@ public final class Replicator implements AutoCloseable {
                 ? siteContext.clock().instant().minus(LATE_OBJECT_GRACE)
                 : Instant.MIN;
         Set<ContainerRef> left = unsyncedBuckets(lately.get());
-        while (!left.isEmpty() || functions.isSending() || settings.isSending()) {
+        while (!left.isEmpty() || settings.isSending()) {
             if (siteContext.clock().instant().isAfter(end)) {
                 throw new IOException("the other site did not get everything in time");
             }
             left.forEach(this::send);
             settings.step(site);
-            functions.step();
             if (!Waits.sleep(Intervals.POLL)) {
                 throw new IOException("the appliance is shutting down");
             }
@@ -434,7 +397,7 @@ public final class Replicator implements AutoCloseable {
      *
      * @param choices the counter of selection changes
      * @param keys the hash of the target keys
-     * @param level the peer's format level; it stores IAM entities only from level 24
+     * @param level the peer's format level; what it stores of an announcement depends on it
      */
     private record Announcement(long position, List<String> patterns, long epoch, int choices, int keys, int level,
             List<String> strict, ReplicationRules rules) {}
@@ -486,21 +449,10 @@ public final class Replicator implements AutoCloseable {
         List<ContainerRef> others = listed.others();
         Set<AccountName> there = listed.accounts();
         var rootKeys = new PeerRootKeys(siteContext);
-        Predicate<AccountName> shared = account -> there.contains(account)
-                || (siteContext.namespace().contains(account) && directory.containersOf(account).isEmpty());
-        // Below format level 25, accounts travel with the buckets, and only those that the secondary needs.
-        boolean bucketsOnly = settings.isActive();
         // Keys, holds and functions are there before the buckets that they guard.
         settings.compare(site);
-        Response answer = link.send(new Message.Accounts(as, bucketsOnly
-                ? List.of()
-                : siteContext.keys()
-                        .exportKeys(shared),
-                bucketsOnly ? Map.of() : listed.limits(), sent, others,
-                site.buckets(), site.strict(), targets.keysOf(there),
-                bucketsOnly ? Optional.empty() : siteContext.identities().exportDocuments(shared),
-                Optional.of(true).filter(_ -> bucketsOnly), Optional.of(listed.coverage()), rootKeys.own(),
-                rules.toAnnounce()));
+        Response answer = link.send(new Message.Accounts(as, sent, others, site.buckets(), site.strict(),
+                targets.keysOf(there), Optional.of(listed.coverage()), rootKeys.own(), rules.toAnnounce()));
         if (!(answer instanceof Message.AccountsApplied(var troubles, var kept, var copied, var rootKey))) {
             throw new IOException(answer instanceof Message.Failed(String reason)
                     ? reason
@@ -510,11 +462,6 @@ public final class Replicator implements AutoCloseable {
         if (!sent.stream().map(ContainerEntry::ref).allMatch(peer.all()::containsKey)) {
             // A pause needs its bucket, and has to precede the lifecycle rules.
             settings.compare(site);
-        }
-        if (bucketsOnly) {
-            functions.end();
-        } else if (peerLevel >= FormatLevel.V24.number() && directory.levels().current().isAtLeast(FormatLevel.V24)) {
-            functions.begin(as, shared);
         }
         for (ContainerEntry container : sent) {
             // Subscribe only after the announcement, or a failover could miss the writes of a bucket that the peer does

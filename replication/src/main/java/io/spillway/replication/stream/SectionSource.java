@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 
 import io.spillway.cluster.api.change.ChangeLog.Mark;
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.Section;
@@ -26,20 +26,20 @@ final class SectionSource {
     private final Predicate<ContainerRef> ordered;
     private final SharedTargets shared;
     private final PeerProgress peer;
+    private final PeerLevel peerLevel;
     private final ObjectUploader uploader;
     private final BlockedBuckets blocked;
     private final RewriteCache rewrites;
     private final Checkpoints checkpoints;
-    /** The format level that the peer last reported. */
-    private volatile int peerLevel = FormatLevel.BASE.number();
 
     /** @param ordered whether a container's changes wait for the data of earlier ones, however long that takes */
     SectionSource(SiteDirectory directory, Predicate<ContainerRef> ordered, SharedTargets shared, PeerProgress peer,
-            ObjectUploader uploader, BlockedBuckets blocked) {
+            PeerLevel peerLevel, ObjectUploader uploader, BlockedBuckets blocked) {
         this.directory = directory;
         this.ordered = ordered;
         this.shared = shared;
         this.peer = peer;
+        this.peerLevel = peerLevel;
         this.uploader = uploader;
         this.blocked = blocked;
         this.rewrites = new RewriteCache(directory);
@@ -89,18 +89,18 @@ final class SectionSource {
                 Optional.empty());
         return directory.stream().nextSection(container, ask(container,
                 new Progress(then, List.of(), now.lateSince(), now.maxSectionBytes()), List.of(), Map.of()))
-                .filter(next -> peerHas(next.minimumLevel()));
+                .filter(this::canApply);
     }
 
     private Ask ask(ContainerRef container, Progress now, List<LateSlot> wanted, Map<VersionId, String> unsendable)
             throws ObjectStoreException {
         boolean inOrder = isOrdered(container);
         Standing there = now.there();
-        Section.Order order = !bothHave(FormatLevel.V27)
+        Section.Order order = !bothHave(FormatFeature.ORDERED_REPLICATION)
                 ? Section.Order.MARK_LATE
                 : checkpoints.isDue(container, there) ? Section.Order.CAPTURE : Section.Order.DEFER;
         // Deletes overtake omitted writes. That would damage a copy that is only being listed again.
-        boolean mayOmit = peer.isInFirstSync(container) && bothHave(FormatLevel.V25);
+        boolean mayOmit = peer.isInFirstSync(container);
         return new Ask(ChangeSender.FOLLOWER, there, wanted, unsendable, shared.commonFingerprints().orElse(Map.of()),
                 now.maxSectionBytes(), uploader.sectionDataBytes(), Optional.of(true).filter(_ -> mayOmit),
                 Optional.of(order).filter(_ -> inOrder), inOrder ? rewrites.find(container, there) : Optional.empty(),
@@ -113,25 +113,20 @@ final class SectionSource {
         checkpoints.forget(containers);
     }
 
-    void setPeerLevel(int level) {
-        peerLevel = level;
+    private boolean bothHave(FormatFeature feature) {
+        return peerLevel.has(feature) && directory.levels().has(feature);
     }
 
-    boolean peerHas(FormatLevel level) {
-        return peerLevel >= level.number();
-    }
-
-    private boolean bothHave(FormatLevel level) {
-        return peerHas(level) && directory.levels().current().isAtLeast(level);
-    }
-
-    /** An older site would drop what it does not know, and count as complete. */
-    void requireLevel(Section section) throws IOException {
-        int needed = section.minimumLevel().number();
-        if (peerLevel < needed) {
-            throw new IOException(
-                    "the bucket has objects or settings of format level " + needed + ", and the other site has level "
-                            + peerLevel + "; upgrade that site, then run there: spillway cluster upgrade finish");
+    /** A peer of a lower level would drop what it does not know, and would count as complete. */
+    void requireApplicable(Section section) throws IOException {
+        if (!canApply(section)) {
+            throw new IOException("the bucket has objects or settings of format level "
+                    + section.minimumLevel().number() + ", and the other site has level " + peerLevel.number()
+                    + "; upgrade that site, then run there: spillway cluster upgrade finish");
         }
+    }
+
+    private boolean canApply(Section section) {
+        return peerLevel.number() >= section.minimumLevel().number();
     }
 }

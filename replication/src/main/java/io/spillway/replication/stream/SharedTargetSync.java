@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.replication.protocol.Link;
 import io.spillway.replication.protocol.Message;
@@ -24,9 +23,6 @@ final class SharedTargetSync implements ChangeSender.SharedTargets {
     private volatile @Nullable Map<String, String> peerTargets;
     private volatile Set<AccountName> accounts = Set.of();
     private volatile Optional<String> keys = Optional.empty();
-    private volatile boolean takesSseKeys;
-    /** A secondary that receives this site's targets tiers to them after a promotion, under the same recovery key. */
-    private volatile boolean takesTargets;
 
     SharedTargetSync(LocalTargets localTargets, Link link) {
         this.localTargets = localTargets;
@@ -47,17 +43,12 @@ final class SharedTargetSync implements ChangeSender.SharedTargets {
     }
 
     private Optional<String> currentKeys() throws IOException {
-        String ofTargets = takesTargets && localTargets.hasAny() || commonFingerprints().filter(both -> !both.isEmpty())
-                .isPresent()
-                        ? localTargets.keys(accounts)
-                        : "";
-        String all = ofTargets + "\n" + (takesSseKeys ? localTargets.sseKeys(accounts) : "");
+        // The secondary receives this site's targets, and tiers to them after a promotion under the same recovery key.
+        String ofTargets = localTargets.hasAny() || commonFingerprints().filter(both -> !both.isEmpty()).isPresent()
+                ? localTargets.keys(accounts)
+                : "";
+        String all = ofTargets + "\n" + localTargets.sseKeys(accounts);
         return Optional.of(all.strip()).filter(text -> !text.isEmpty());
-    }
-
-    void setPeerLevel(int level) {
-        takesSseKeys = level >= FormatLevel.V24.number();
-        takesTargets = level >= FormatLevel.V25.number();
     }
 
     /** Returns a hash of the current keys, to detect changes cheaply. */
