@@ -24,17 +24,21 @@ import io.spillway.replication.status.Coverage;
 import io.spillway.replication.status.PairStatus;
 import io.spillway.replication.stream.AnnouncedCoverage;
 import io.spillway.replication.stream.BlockedBuckets;
-import io.spillway.replication.stream.Replicator;
+import io.spillway.replication.stream.BucketAnnouncer;
+import io.spillway.replication.stream.BucketStreams;
+import io.spillway.replication.stream.ReplicatedBuckets;
+import io.spillway.replication.stream.StoredRules;
 
 /** Puts together what {@code site status} shows. */
-record PairStatusReader(SiteContext siteContext, SiteRoles roles, Replicator replicator, AnnouncedCoverage announced,
-        SettingsSync settings, SiteAssessor assessor, PeerOutageAlarm outageAlarm) {
+record PairStatusReader(SiteContext siteContext, SiteRoles roles, ReplicatedBuckets buckets, BucketStreams streams,
+        BucketAnnouncer announcer, StoredRules rules, AnnouncedCoverage announced, SettingsSync settings,
+        SiteAssessor assessor, PeerOutageAlarm outageAlarm) {
     /** The recovery point arrives with heartbeats, so it reaches about this age even while no change waits. */
     private static final Duration IDLE_RECOVERY_POINT_AGE = Intervals.HEARTBEAT.multipliedBy(3);
 
     /** @param roundProblem why the last round of replication has failed */
     PairStatus read(Optional<String> roundProblem) {
-        Map<String, BucketProgress> buckets = new TreeMap<>();
+        Map<String, BucketProgress> progressByBucket = new TreeMap<>();
         List<String> alone = new ArrayList<>();
         List<String> kept = new ArrayList<>();
         List<String> troubles = new ArrayList<>();
@@ -42,14 +46,14 @@ record PairStatusReader(SiteContext siteContext, SiteRoles roles, Replicator rep
         Optional<String> silent = outageAlarm.currentOutage(site).map(since -> "site " + site.name() + " " + since);
         roles.divergence().or(roles::splitBrain).or(() -> silent).or(roles::outdatedPeer).or(() -> roundProblem)
                 .ifPresent(troubles::add);
-        for (ContainerEntry container : replicator.replicatedBuckets().containers()) {
+        for (ContainerEntry container : siteContext.containers()) {
             String name = container.name().value();
             try {
-                if (replicator.replicatedBuckets().isReplicaRetained(container)) {
-                    (replicator.replicatedBuckets().isExcludedWithCopy(container) ? kept : alone).add(name);
+                if (buckets.isReplicaRetained(container)) {
+                    (buckets.isExcludedWithCopy(container) ? kept : alone).add(name);
                     continue;
                 }
-                Optional<BucketProgress> progress = replicator.progress(container.ref());
+                Optional<BucketProgress> progress = streams.progress(container.ref());
                 DirectoryStream stream = siteContext.directory().stream();
                 if (site.role() == Role.WRITES && !stream.isWriting(container.ref())
                         && !stream.replicationState(container.ref()).whole()) {
@@ -59,14 +63,14 @@ record PairStatusReader(SiteContext siteContext, SiteRoles roles, Replicator rep
                             + " here: spillway site remove");
                 }
                 if (progress.isPresent()) {
-                    buckets.put(name, site.role() == Role.FOLLOWS
+                    progressByBucket.put(name, site.role() == Role.FOLLOWS
                             ? progress.get()
                                     .withLag(lagAtSecondary(stream.replicationState(container.ref()).complete()))
                             : progress.get());
-                } else if (replicator.replicatedBuckets().isRetainedAtPeer(container.ref())) {
+                } else if (buckets.isRetainedAtPeer(container.ref())) {
                     kept.add(name);
-                } else if (silent.isEmpty() && replicator.willReplicate(site, container)) {
-                    buckets.put(name, BucketProgress.NOT_STARTED);
+                } else if (silent.isEmpty() && buckets.willReplicate(site, container)) {
+                    progressByBucket.put(name, BucketProgress.NOT_STARTED);
                 } else {
                     alone.add(name);
                 }
@@ -74,8 +78,7 @@ record PairStatusReader(SiteContext siteContext, SiteRoles roles, Replicator rep
                 troubles.add("bucket " + name + ": " + e.getMessage());
             }
             if (silent.isEmpty()) {
-                replicator.problem(container.ref())
-                        .ifPresent(trouble -> troubles.add("bucket " + name + ": " + trouble));
+                buckets.problem(container.ref()).ifPresent(trouble -> troubles.add("bucket " + name + ": " + trouble));
             }
         }
         Coverage coverage = assessor.coverage(site).orElseGet(() -> Coverage.EMPTY
@@ -85,15 +88,15 @@ record PairStatusReader(SiteContext siteContext, SiteRoles roles, Replicator rep
             Optional.of(BlockedBuckets.join(blocked)).filter(text -> !text.isEmpty()).ifPresent(troubles::add);
             coverage.problems().forEach(troubles::add);
         } else {
-            kept.addAll(replicator.replicatedBuckets().deletedButRetained());
+            kept.addAll(buckets.deletedButRetained());
         }
         settings.problem().ifPresent(troubles::add);
-        replicator.pendingDeletions().forEach((bucket, trouble) -> troubles.add("bucket " + bucket + ": " + trouble));
-        return new PairStatus(site, roles.lastContact(), roles.recoveryPoint(), buckets, alone, kept,
+        announcer.pendingDeletions().forEach((bucket, trouble) -> troubles.add("bucket " + bucket + ": " + trouble));
+        return new PairStatus(site, roles.lastContact(), roles.recoveryPoint(), progressByBucket, alone, kept,
                 troubles.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", troubles)),
                 coverage.refused(), coverage.excluded(),
                 site.role() == Role.FOLLOWS ? assessor.describeLosses(site, settings.differences()) : List.of(),
-                new PeerRootKeys(siteContext).list(), replicator.rules().current(), blocked);
+                new PeerRootKeys(siteContext).list(), rules.current(), blocked);
     }
 
     /**

@@ -13,10 +13,10 @@ import io.spillway.replication.failover.SwitchoverCheck;
 import io.spillway.replication.protocol.Message;
 import io.spillway.replication.settings.SettingsSync;
 import io.spillway.replication.status.SettingDifference;
-import io.spillway.replication.stream.Replicator;
+import io.spillway.replication.stream.BucketAnnouncer;
 
 /** Promotes this site, or steps down for the other, unless that would cause a loss that nobody has accepted. */
-record Promotions(SiteRoles roles, SiteAssessor assessor, SettingsSync settings, Replicator replicator,
+record Promotions(SiteRoles roles, SiteAssessor assessor, SettingsSync settings, BucketAnnouncer announcer,
         SwitchoverCheck switchoverCheck) {
     Assessment promoteByForce(List<String> accepted) throws IOException {
         Site before = roles.site();
@@ -57,7 +57,7 @@ record Promotions(SiteRoles roles, SiteAssessor assessor, SettingsSync settings,
 
     /** Runs at the primary. The secondary has checked its request too, but may not know of the latest buckets. */
     void decideSwitchover(Message.SwitchoverRequest request) throws IOException, ObjectStoreException {
-        replicator.announce(roles.site());
+        announcer.announce(roles.site());
         assessor.findRefusal(request).ifPresentOrElse(reason -> switchoverCheck.refuse(request, reason),
                 () -> roles.beginSwitchover(request));
     }

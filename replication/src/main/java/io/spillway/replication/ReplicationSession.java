@@ -50,11 +50,15 @@ import io.spillway.replication.status.ReplicationLag;
 import io.spillway.replication.status.SettingDifference;
 import io.spillway.replication.status.SettingsStatus;
 import io.spillway.replication.status.VerificationReport;
+import io.spillway.replication.stream.BucketAnnouncer;
+import io.spillway.replication.stream.BucketStreams;
 import io.spillway.replication.stream.ChangeReceiver;
 import io.spillway.replication.stream.ChangeSender;
 import io.spillway.replication.stream.PeerLevel;
 import io.spillway.replication.stream.PointerVerifier;
+import io.spillway.replication.stream.ReplicatedBuckets;
 import io.spillway.replication.stream.Replicator;
+import io.spillway.replication.stream.SharedTargetSync;
 import io.spillway.replication.stream.StoredRules;
 import io.spillway.replication.transport.BulkPollers;
 import io.spillway.replication.transport.BulkPolls;
@@ -85,6 +89,11 @@ final class ReplicationSession implements AutoCloseable {
     private final BulkPolls bulk;
     private final Optional<BulkPollers> pollers;
     private final SiteRoles roles;
+    private final SharedTargetSync targets;
+    private final StoredRules rules;
+    private final BucketStreams streams;
+    private final ReplicatedBuckets buckets;
+    private final BucketAnnouncer announcer;
     private final Replicator replicator;
     private final ChangeReceiver receiver;
     private final SettingsReplica replica;
@@ -134,23 +143,28 @@ final class ReplicationSession implements AutoCloseable {
         this.replica = new SettingsReplica(siteContext, site, receiver::followingAccounts);
         this.settings = new SettingsSync(siteContext, replica, link);
         this.claims = new TargetClaims(siteContext, replica);
-        this.replicator = new Replicator(siteContext, link, peerLevel, receiver, settings, timeouts, threads);
-        this.leftBehind = new DivergentWrites(siteContext, this::sendAfterSettings, replicator::hasPeerRolledBack);
-        this.roles = new SiteRoles(siteContext, site, replicator, leftBehind, claims, timeline, peerLevel,
+        this.targets = new SharedTargetSync(siteContext.targets(), link);
+        this.rules = new StoredRules(siteContext);
+        this.streams = new BucketStreams(siteContext, link, peerLevel, receiver, targets, rules, timeouts, threads);
+        this.buckets = new ReplicatedBuckets(siteContext, streams);
+        this.announcer = new BucketAnnouncer(siteContext, link, peerLevel, buckets, streams, targets, settings, rules);
+        this.replicator = new Replicator(siteContext, announcer, buckets, streams, settings, timeouts.silence(),
+                threads);
+        this.leftBehind = new DivergentWrites(siteContext, this::sendAfterSettings, streams::hasPeerRolledBack);
+        this.roles = new SiteRoles(siteContext, site, buckets, streams, leftBehind, claims, timeline, peerLevel,
                 timeouts.silence(), confirmationTimeout);
         this.link = link;
-        this.copies = new RetainedReplicas(siteContext, link, roles, replicator);
+        this.copies = new RetainedReplicas(siteContext, link, roles, buckets);
         this.drill = new FailoverDrill(siteContext, replica, threads);
         this.outageAlarm = new PeerOutageAlarm(roles, siteContext.clock(), timeouts.silence(),
                 () -> Optional.ofNullable(problem));
-        this.alarms = new SiteAlarms(siteContext, roles, replicator, leftBehind, settings, outageAlarm);
+        this.alarms = new SiteAlarms(siteContext, roles, buckets, streams, leftBehind, settings, outageAlarm);
         this.switchoverCheck = new SwitchoverCheck(this::verify, threads);
-        var assessor = new SiteAssessor(siteContext, roles, replicator, receiver.coverage());
-        this.promotions = new Promotions(roles, assessor, settings, replicator, switchoverCheck);
+        var assessor = new SiteAssessor(siteContext, roles, buckets, streams, announcer, receiver.coverage());
+        this.promotions = new Promotions(roles, assessor, settings, announcer, switchoverCheck);
         this.readiness = new ReadinessChecks(siteContext, roles, assessor, drill, settings, outageAlarm, link);
-        this.statusReader = new PairStatusReader(siteContext, roles, replicator, receiver.coverage(), settings,
-                assessor,
-                outageAlarm);
+        this.statusReader = new PairStatusReader(siteContext, roles, buckets, streams, announcer, rules,
+                receiver.coverage(), settings, assessor, outageAlarm);
         this.shreds = new WithheldShreds(siteContext);
         this.rootKeys = new PeerRootKeys(siteContext);
         threads.execute(() -> runUntilClosed(link));
@@ -221,7 +235,7 @@ final class ReplicationSession implements AutoCloseable {
         return switch (roles.site().role()) {
             case WRITES -> runPrimaryRound(link);
             case HANDS_OVER -> {
-                roles.handOver(link);
+                roles.handOver(link, replicator);
                 yield false;
             }
             case RESTORED -> throw new IOException(SiteRoles.restoredMessage(roles.site()));
@@ -239,8 +253,8 @@ final class ReplicationSession implements AutoCloseable {
                 replicator.resendLost();
                 roles.setRecoveryPoint(Instant.EPOCH);
             });
-            replicator.limit().setSwitchover(other.wish().isPresent());
-            replicator.setPeerTargets(other.readable());
+            streams.limit().setSwitchover(other.wish().isPresent());
+            targets.setPeerTargets(other.readable());
             lastBeat = now;
             if (switchoverCheck.allows(other.wish(), finding)
                     && replicator.isReadyForSwitchover(roles.recoveryPoint())) {
@@ -362,8 +376,7 @@ final class ReplicationSession implements AutoCloseable {
                 }
                 case Message.FetchLateVersion wanted -> receiver.readForBackfill(wanted);
                 case Message.FetchLateBytes wanted when receiver.isShared(wanted.container()) ->
-                    replicator.readForBackfill(
-                            wanted);
+                    streams.readForBackfill(wanted);
                 case Message.FetchLateBytes _ -> new Message.Failed("the bucket is not shared");
                 case Message.BeginDrill request -> new Message.DrillResult(drill.startOrPoll(request,
                         roles.recoveryPoint()));
@@ -396,7 +409,7 @@ final class ReplicationSession implements AutoCloseable {
             return new Message.Failed("a newer update of the accounts has already arrived");
         }
         accountsAsOf = accounts.as();
-        replicator.replicatedBuckets().markLocal();
+        buckets.markLocal();
         if (accounts.targetKeys().isPresent()) {
             shreds.importKeys(accounts.targetKeys().get(), receiver.followingAccounts());
         }
@@ -404,7 +417,7 @@ final class ReplicationSession implements AutoCloseable {
         sites.update(same -> same.buckets().equals(accounts.patterns()) && same.strict().equals(accounts.strict())
                 ? same
                 : same.withBuckets(accounts.patterns()).withStrictOrder(accounts.strict()));
-        replicator.rules().adopt(accounts.rules());
+        rules.adopt(accounts.rules());
         rootKeys.remember(accounts.rootKey());
         return receiver.receive(accounts).withRootKey(rootKeys.own());
     }
@@ -435,11 +448,10 @@ final class ReplicationSession implements AutoCloseable {
         boolean unsure = roles.site().role() == Role.WRITES && roles.effectiveSite().orElseThrow()
                 .role() != Role.WRITES;
         try {
-            for (ContainerEntry container : replicator.replicatedBuckets().containers()) {
+            for (ContainerEntry container : siteContext.containers()) {
                 if (unsure
                         ? stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)
-                        : roles.site().role() == Role.FOLLOWS && !replicator.replicatedBuckets()
-                                .isReplicaRetained(container)
+                        : roles.site().role() == Role.FOLLOWS && !buckets.isReplicaRetained(container)
                                 && (!stream.isWriting(container.ref())
                                         || stream.isFollowed(container.ref(), ChangeSender.FOLLOWER))
                                 && roles.wasLastWriter(stream.replicationState(container.ref()))) {
@@ -456,7 +468,7 @@ final class ReplicationSession implements AutoCloseable {
         Duration behind = Duration.between(roles.recoveryPoint(), siteContext.clock().instant());
         long there = sites.find().filter(site -> site.role() == Role.WRITES).map(_ -> leftBehind.peerCount())
                 .orElse(0L);
-        return new ReplicationLag(behind.isNegative() ? Duration.ZERO : behind, replicator.lateObjectCount(),
+        return new ReplicationLag(behind.isNegative() ? Duration.ZERO : behind, streams.lateObjectCount(),
                 leftBehind.localCount() + there + leftBehind.changes().total().all(),
                 settings.differences().stream().filter(SettingDifference::blocking).count(),
                 readiness.lastDrillPassed());
@@ -465,7 +477,7 @@ final class ReplicationSession implements AutoCloseable {
     Optional<BucketProgress> progress(ContainerRef bucket) throws ObjectStoreException {
         return siteContext.directory().stream().isReplicaRetained(bucket, ChangeSender.FOLLOWER)
                 ? Optional.empty()
-                : replicator.progress(bucket);
+                : streams.progress(bucket);
     }
 
     RetainedReplicas retainedReplicas() {
@@ -474,8 +486,7 @@ final class ReplicationSession implements AutoCloseable {
 
     Site replicate(List<String> patterns, List<String> strict, List<String> again, Predicate<ContainerRef> concerned)
             throws IOException {
-        replicator.replicatedBuckets().replicate(roles.site().withBuckets(patterns).withStrictOrder(strict), again,
-                concerned);
+        buckets.replicate(roles.site().withBuckets(patterns).withStrictOrder(strict), again, concerned);
         return roles.site();
     }
 
@@ -485,17 +496,16 @@ final class ReplicationSession implements AutoCloseable {
         if (site.role() != Role.WRITES) {
             throw new IOException("only the primary can change how it replicates; see spillway site status");
         }
-        return replicator.rules();
+        return rules;
     }
 
     List<String> bucketsDroppedBy(List<String> patterns) throws IOException {
-        return replicator.replicatedBuckets().bucketsDroppedBy(roles.site(), patterns).stream()
-                .map(container -> container.name().value())
+        return buckets.bucketsDroppedBy(roles.site(), patterns).stream().map(container -> container.name().value())
                 .toList();
     }
 
-    void stopReplicating(List<String> buckets) throws IOException {
-        replicator.replicatedBuckets().stopReplicating(roles.site(), buckets);
+    void stopReplicating(List<String> names) throws IOException {
+        buckets.stopReplicating(roles.site(), names);
     }
 
     VerificationReport verify() throws IOException {
@@ -557,7 +567,7 @@ final class ReplicationSession implements AutoCloseable {
         }
         return switch (outageAlarm.runWithPeer(site, () -> {
             exchangeHeartbeat();
-            return replicator.sendShred(account);
+            return targets.sendShred(account);
         })) {
             case Message.KeyReport report -> report;
             case Message.Failed(String reason) -> throw new IOException(reason);
@@ -595,7 +605,7 @@ final class ReplicationSession implements AutoCloseable {
 
     Assessed<DrillReport> drill(List<String> accepted, Depth depth) throws IOException {
         if (roles.site().role() == Role.WRITES) {
-            changeSettings((_, site) -> replicator.announce(site));
+            changeSettings((_, site) -> announcer.announce(site));
         }
         return readiness.drill(accepted, depth);
     }
@@ -608,7 +618,7 @@ final class ReplicationSession implements AutoCloseable {
     void unpair(Site site) {
         rootKeys.delete();
         replica.unpair();
-        replicator.replicatedBuckets().unpair();
+        buckets.unpair();
         alarms.clear(site);
     }
 
@@ -623,7 +633,7 @@ final class ReplicationSession implements AutoCloseable {
         roles.close();
         awaited.close();
         bulk.close();
-        replicator.close();
+        streams.close();
         peerClient.ifPresent(PeerSiteClient::close);
         try {
             boolean _ = threads.awaitTermination(RESPONSE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);

@@ -35,7 +35,7 @@ import io.spillway.replication.protocol.Link;
 import io.spillway.replication.protocol.Message;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.stream.ChangeSender;
-import io.spillway.replication.stream.Replicator;
+import io.spillway.replication.stream.ReplicatedBuckets;
 
 /**
  * Site replicas at the secondary that outlive a deletion at the primary, because their bucket is no longer replicated.
@@ -49,14 +49,14 @@ final class RetainedReplicas {
     private final SiteDirectory directory;
     private final Link link;
     private final SiteRoles roles;
-    private final Replicator replicator;
+    private final ReplicatedBuckets buckets;
 
-    RetainedReplicas(SiteContext siteContext, Link link, SiteRoles roles, Replicator replicator) {
+    RetainedReplicas(SiteContext siteContext, Link link, SiteRoles roles, ReplicatedBuckets buckets) {
         this.siteContext = siteContext;
         this.directory = siteContext.directory();
         this.link = link;
         this.roles = roles;
-        this.replicator = replicator;
+        this.buckets = buckets;
     }
 
     /** Implements {@link SiteReplicaVerifier#verifyReplicas} at the primary. */
@@ -83,7 +83,7 @@ final class RetainedReplicas {
         if (site.role() != Role.WRITES) {
             return Optional.of("site " + site.name() + " is the primary now, so its copies may change");
         }
-        if (replicator.replicatedBuckets().isReplicated(site, container)) {
+        if (buckets.isReplicated(site, container)) {
             return Optional.of("bucket " + container.name() + " is still replicated to site " + site.name()
                     + ", which would delete its copy too; end that with: spillway site replicate --end "
                     + container.name());

@@ -21,7 +21,8 @@ import io.spillway.replication.site.AlarmSink;
 import io.spillway.replication.site.Intervals;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.stream.BlockedBuckets;
-import io.spillway.replication.stream.Replicator;
+import io.spillway.replication.stream.BucketStreams;
+import io.spillway.replication.stream.ReplicatedBuckets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +38,8 @@ final class SiteAlarms {
     private final SiteContext siteContext;
     private final AlarmSink alarms;
     private final SiteRoles roles;
-    private final Replicator replicator;
+    private final ReplicatedBuckets buckets;
+    private final BucketStreams streams;
     private final DivergentWrites leftBehind;
     private final SettingsSync settings;
     private final PeerOutageAlarm outageAlarm;
@@ -47,13 +49,14 @@ final class SiteAlarms {
     private Instant allAcceptedAt;
     private boolean peerWasOutdated;
 
-    SiteAlarms(SiteContext siteContext, SiteRoles roles, Replicator replicator, DivergentWrites leftBehind,
-            SettingsSync settings, PeerOutageAlarm outageAlarm) {
+    SiteAlarms(SiteContext siteContext, SiteRoles roles, ReplicatedBuckets buckets, BucketStreams streams,
+            DivergentWrites leftBehind, SettingsSync settings, PeerOutageAlarm outageAlarm) {
         this.settings = settings;
         this.siteContext = siteContext;
         this.alarms = siteContext.alarms();
         this.roles = roles;
-        this.replicator = replicator;
+        this.buckets = buckets;
+        this.streams = streams;
         this.leftBehind = leftBehind;
         this.outageAlarm = outageAlarm;
         this.startedAt = siteContext.clock().instant();
@@ -128,7 +131,7 @@ final class SiteAlarms {
     }
 
     private void checkLateObjects(Site site, Instant rpoCutoff) {
-        long waiting = replicator.countLateSince(rpoCutoff);
+        long waiting = streams.countLateSince(rpoCutoff);
         if (waiting > 0) {
             alarms.raise(lateObjectsSubject(site),
                     waiting + " or more objects are missing their data at the secondary; spillway site status lists"
@@ -139,7 +142,7 @@ final class SiteAlarms {
     }
 
     private void checkBlockedBuckets(Site site) {
-        Map<String, String> blocked = replicator.blocked().describe(BLOCKED_GRACE);
+        Map<String, String> blocked = streams.blocked().describe(BLOCKED_GRACE);
         if (blocked.isEmpty()) {
             alarms.clear(blockedSubject(site));
         } else {
@@ -149,7 +152,7 @@ final class SiteAlarms {
 
     /** The recovery point does not wait for such a bucket, so the alarm for lag stays quiet. */
     private void checkRefusedBuckets(Site site, Instant rpoCutoff) {
-        List<String> names = site.role() == Role.WRITES ? replicator.refusedNames() : List.of();
+        List<String> names = site.role() == Role.WRITES ? buckets.refusedNames() : List.of();
         if (names.isEmpty()) {
             allAcceptedAt = siteContext.clock().instant();
             alarms.clear(bucketsSubject(site));

@@ -32,7 +32,10 @@ import io.spillway.replication.status.SettingDifference;
 import io.spillway.replication.status.VerificationReport;
 import io.spillway.replication.stream.AnnouncedCoverage;
 import io.spillway.replication.stream.BlockedBuckets;
+import io.spillway.replication.stream.BucketAnnouncer;
+import io.spillway.replication.stream.BucketStreams;
 import io.spillway.replication.stream.ChangeSender;
+import io.spillway.replication.stream.ReplicatedBuckets;
 import io.spillway.replication.stream.Replicator;
 
 /** Judges drills, verifications and promotions, by the same checks at both sites. */
@@ -43,20 +46,25 @@ final class SiteAssessor {
     private final SiteContext context;
     private final DirectoryStream stream;
     private final SiteRoles roles;
-    private final Replicator replicator;
+    private final ReplicatedBuckets selection;
+    private final BucketStreams streams;
+    private final BucketAnnouncer announcer;
     private final AnnouncedCoverage announced;
 
-    SiteAssessor(SiteContext context, SiteRoles roles, Replicator replicator, AnnouncedCoverage announced) {
+    SiteAssessor(SiteContext context, SiteRoles roles, ReplicatedBuckets selection, BucketStreams streams,
+            BucketAnnouncer announcer, AnnouncedCoverage announced) {
         this.context = context;
         this.stream = context.directory().stream();
         this.roles = roles;
-        this.replicator = replicator;
+        this.selection = selection;
+        this.streams = streams;
+        this.announcer = announcer;
         this.announced = announced;
     }
 
     /** Returns what the primary has last announced, whichever site that is. */
     Optional<Coverage> coverage(Site site) {
-        return site.role() == Role.FOLLOWS ? announced.since(site.epoch()) : replicator.coverage();
+        return site.role() == Role.FOLLOWS ? announced.since(site.epoch()) : announcer.coverage();
     }
 
     /** Like {@link #coverage}, but waits for the announcement that follows a pairing or a change of roles. */
@@ -153,7 +161,7 @@ final class SiteAssessor {
     /** Names a lost object of each replicated bucket that has one here. It may read all metadata of a bucket. */
     List<String> findLostObjects(Site site) {
         Set<String> replicated = Set.copyOf(replicatedBuckets(site));
-        return replicator.replicatedBuckets().containers().stream()
+        return context.containers().stream()
                 .filter(bucket -> replicated.contains(bucket.name().value()))
                 .flatMap(bucket -> context.findLost(bucket)
                         .map(problem -> describeLost(bucket.name().value(), "this site", problem,
@@ -185,10 +193,10 @@ final class SiteAssessor {
 
     private List<String> replicatedBuckets(Site site) {
         List<String> names = new ArrayList<>();
-        for (ContainerEntry bucket : replicator.replicatedBuckets().containers()) {
+        for (ContainerEntry bucket : context.containers()) {
             try {
                 if (site.role() == Role.FOLLOWS
-                        ? !stream.isWriting(bucket.ref()) && !replicator.replicatedBuckets().isReplicaRetained(bucket)
+                        ? !stream.isWriting(bucket.ref()) && !selection.isReplicaRetained(bucket)
                         : stream.isFollowed(bucket.ref(), ChangeSender.FOLLOWER)) {
                     names.add(bucket.name().value());
                 }
@@ -211,7 +219,7 @@ final class SiteAssessor {
         boolean takesOver = before.role() == Role.FOLLOWS;
         Optional<Coverage> known = takesOver ? announced.since(before.epoch()) : Optional.of(Coverage.EMPTY);
         Coverage coverage = known.orElseGet(() -> Coverage.EMPTY.withRefused(announced.refused()));
-        List<ContainerEntry> buckets = replicator.replicatedBuckets().containers();
+        List<ContainerEntry> buckets = context.containers();
         List<String> incomplete = new ArrayList<>();
         List<String> late = new ArrayList<>();
         if (known.isEmpty() && roles.recoveryPoint().equals(Instant.EPOCH)) {
@@ -219,7 +227,7 @@ final class SiteAssessor {
         }
         for (ContainerEntry bucket : buckets) {
             try {
-                if (!replicator.replicatedBuckets().isReplicaRetained(bucket)) {
+                if (!selection.isReplicaRetained(bucket)) {
                     var state = stream.replicationState(bucket.ref());
                     if (!state.whole() && !stream.isWriting(bucket.ref())) {
                         incomplete.add("the first copy of bucket " + bucket.name() + " is incomplete, so it lacks"
@@ -257,7 +265,7 @@ final class SiteAssessor {
 
     /** Returns, at the primary, why it does not step down. */
     Optional<String> findRefusal(Message.SwitchoverRequest request) {
-        List<String> problems = describeLeftBehind(replicator.coverage().orElseThrow());
+        List<String> problems = describeLeftBehind(announcer.coverage().orElseThrow());
         return problems.isEmpty() || request.accepts(SiteClaims.ALL_BUCKETS.id())
                 ? Optional.empty()
                 : Optional.of(REFUSAL + describeLoss(SiteClaims.ALL_BUCKETS, String.join("; ", problems)));
@@ -306,9 +314,9 @@ final class SiteAssessor {
 
     private boolean hasStuckObjects() {
         Instant lately = context.clock().instant().minus(Replicator.LATE_OBJECT_GRACE);
-        return replicator.replicatedBuckets().containers().stream().anyMatch(bucket -> {
+        return context.containers().stream().anyMatch(bucket -> {
             try {
-                return replicator.progress(bucket.ref()).stream().flatMap(progress -> progress.lateObjects().stream())
+                return streams.progress(bucket.ref()).stream().flatMap(progress -> progress.lateObjects().stream())
                         .anyMatch(object -> object.since().isBefore(lately));
             } catch (ObjectStoreException _) {
                 return false;

@@ -68,20 +68,16 @@ public final class FailoverDrill {
 
     private DrillReport reportLosses(Instant recoveryPoint, Depth depth) {
         Instant begun = siteContext.clock().instant();
-        List<ContainerEntry> containers = containers();
+        List<ContainerEntry> containers = siteContext.containers();
         List<BucketDrill> buckets = containers.stream().map(bucket -> readBucket(bucket, depth, containers.size(),
                 /* tried= */ false, siteContext.findLost(bucket).stream().toList())).toList();
         return new DrillReport(begun, recoveryPoint, Duration.between(begun, siteContext.clock().instant()), 0, buckets,
                 Optional.empty(), Optional.empty());
     }
 
-    private List<ContainerEntry> containers() {
-        return siteContext.accounts().stream().flatMap(account -> directory.containersOf(account).stream()).toList();
-    }
-
     public DrillReport run(Instant recoveryPoint, Depth depth) {
         Instant begun = siteContext.clock().instant();
-        List<ContainerEntry> containers = containers();
+        List<ContainerEntry> containers = siteContext.containers();
         List<BucketDrill> buckets = containers.stream()
                 .map(bucket -> drillBucket(bucket, depth, containers.size()))
                 .sorted(Comparator.comparing(BucketDrill::name)).toList();

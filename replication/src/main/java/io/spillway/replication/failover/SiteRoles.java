@@ -29,8 +29,10 @@ import io.spillway.replication.site.Intervals;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.VerificationReport;
 import io.spillway.replication.stream.BlockedBuckets;
+import io.spillway.replication.stream.BucketStreams;
 import io.spillway.replication.stream.ChangeSender;
 import io.spillway.replication.stream.PeerLevel;
+import io.spillway.replication.stream.ReplicatedBuckets;
 import io.spillway.replication.stream.Replicator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,7 +59,8 @@ public final class SiteRoles {
     private final SiteContext siteContext;
     private final SealedSites sites;
     private final DirectoryStream stream;
-    private final Replicator replicator;
+    private final ReplicatedBuckets buckets;
+    private final BucketStreams streams;
     private final DivergentWrites leftBehind;
     private final TargetClaims claims;
     private final SiteTimeline timeline;
@@ -88,13 +91,14 @@ public final class SiteRoles {
      * @param peerTimeout the time after which the peer counts as unreachable
      * @param confirmationTimeout how long the stored roles count as unconfirmed, unless the peer responds earlier
      */
-    public SiteRoles(SiteContext siteContext, Site site, Replicator replicator, DivergentWrites leftBehind,
-            TargetClaims claims, SiteTimeline timeline, PeerLevel peerLevel, Duration peerTimeout,
-            Duration confirmationTimeout) {
+    public SiteRoles(SiteContext siteContext, Site site, ReplicatedBuckets buckets, BucketStreams streams,
+            DivergentWrites leftBehind, TargetClaims claims, SiteTimeline timeline, PeerLevel peerLevel,
+            Duration peerTimeout, Duration confirmationTimeout) {
         this.siteContext = siteContext;
         this.sites = siteContext.sites();
         this.stream = siteContext.directory().stream();
-        this.replicator = replicator;
+        this.buckets = buckets;
+        this.streams = streams;
         this.leftBehind = leftBehind;
         this.claims = claims;
         this.timeline = timeline;
@@ -203,7 +207,7 @@ public final class SiteRoles {
     public Map<String, String> blockedBuckets() {
         return sites.find().filter(site -> site.role() == Role.FOLLOWS).isPresent()
                 ? blockedAtPeer
-                : replicator.blocked().describe(Duration.ZERO);
+                : streams.blocked().describe(Duration.ZERO);
     }
 
     /** Returns the alarm text if either site was reverted or cloned. */
@@ -324,13 +328,13 @@ public final class SiteRoles {
     }
 
     private void applyRoleToAll(Site site) throws ObjectStoreException {
-        for (ContainerEntry container : replicator.replicatedBuckets().containers()) {
+        for (ContainerEntry container : siteContext.containers()) {
             try {
                 applyRole(container, site);
             } catch (ObjectStoreException.Damaged e) {
                 LOG.warn("bucket {} is damaged, and does not change its role with this site", container.name(), e);
             }
-            replicator.resetBucket(container.ref());
+            streams.resetBucket(container.ref());
         }
     }
 
@@ -340,11 +344,10 @@ public final class SiteRoles {
             // and the replica never does.
             return;
         }
-        if (site.role() == Role.FOLLOWS
-                && (replicator.isRefused(container.ref()) || replicator.replicatedBuckets().wasRefused(container))) {
-            replicator.replicatedBuckets().markLocal(container);
+        if (site.role() == Role.FOLLOWS && (buckets.isRefused(container.ref()) || buckets.wasRefused(container))) {
+            buckets.markLocal(container);
         }
-        if (site.role() == Role.FOLLOWS && replicator.replicatedBuckets().isLocal(container)) {
+        if (site.role() == Role.FOLLOWS && buckets.isLocal(container)) {
             return;
         }
         boolean writing = stream.isWriting(container.ref());
@@ -383,7 +386,7 @@ public final class SiteRoles {
      * Sends the remaining changes, and offers the primary role to the peer. On timeout this site stays primary, but
      * after an offer it must first confirm that the peer did not accept.
      */
-    public void handOver(Link link) throws IOException, ObjectStoreException {
+    public void handOver(Link link, Replicator replicator) throws IOException, ObjectStoreException {
         long next = site().epoch() + 1;
         Instant end = switchoverStartedAt.plus(SWITCHOVER_TIMEOUT);
         try {
@@ -413,7 +416,7 @@ public final class SiteRoles {
     public Message.Heartbeat newHeartbeat(Optional<SwitchoverVerdict> found) throws IOException, ObjectStoreException {
         Site site = site();
         return new Message.Heartbeat(siteContext.self(), site.role(), site.epoch(), recoveryPoint, found,
-                Optional.of(timeline.advance()), Optional.of(replicator.blocked().describe(Duration.ZERO)));
+                Optional.of(timeline.advance()), Optional.of(streams.blocked().describe(Duration.ZERO)));
     }
 
     /** Aborts a switchover and stays primary. If the peer may hold an offer, it must acknowledge this first. */

@@ -51,6 +51,11 @@ public record SiteContext(ClusterNode node, ObjectReader reader, SealedSites sit
         return directory().accounts().stream().filter(namespace()::contains).toList();
     }
 
+    /** Returns all buckets of the namespace, whether they are replicated or not. */
+    public List<ContainerEntry> containers() {
+        return accounts().stream().flatMap(account -> directory().containersOf(account).stream()).toList();
+    }
+
     /** Whether a container is known to belong to another namespace. */
     public boolean isForeign(ContainerRef container) {
         return directory().findContainer(container).filter(entry -> !namespace().contains(entry.account()))

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -39,30 +40,20 @@ public final class ReplicatedBuckets {
     private final SealedSites sites;
     private final SiteDirectory directory;
     private final DirectoryStream stream;
-    private final ReplicationStopper stopper;
-    private final Predicate<ContainerRef> refused;
+    private final BucketStreams streams;
+    /** The buckets that the peer could not create, with its reasons. */
+    private volatile Map<ContainerRef, String> refused = Map.of();
     /** The buckets that are no longer replicated, and whose replica the peer retains. */
     private volatile Set<ContainerRef> retainedAtPeer = Set.of();
     private volatile List<String> deletedButRetained = List.of();
     private volatile int selectionVersion;
 
-    /** Stops the replication of a bucket. */
-    interface ReplicationStopper {
-        /**
-         * Once this returns, no change is sent, so no later delete reaches the replica.
-         *
-         * @param forGood whether patterns and policies can no longer select the bucket
-         */
-        void stopReplicating(ContainerRef container, boolean forGood) throws IOException, ObjectStoreException;
-    }
-
-    ReplicatedBuckets(SiteContext siteContext, ReplicationStopper stopper, Predicate<ContainerRef> refused) {
+    public ReplicatedBuckets(SiteContext siteContext, BucketStreams streams) {
         this.siteContext = siteContext;
         this.sites = siteContext.sites();
         this.directory = siteContext.directory();
         this.stream = directory.stream();
-        this.stopper = stopper;
-        this.refused = refused;
+        this.streams = streams;
     }
 
     /** Returns a counter of selection changes in this session. */
@@ -70,8 +61,28 @@ public final class ReplicatedBuckets {
         return selectionVersion;
     }
 
-    public List<ContainerEntry> containers() {
-        return siteContext.accounts().stream().flatMap(account -> directory.containersOf(account).stream()).toList();
+    void setRefused(Map<ContainerRef, String> reasons) {
+        refused = reasons;
+    }
+
+    /** Returns whether the peer could not create a bucket, for example because its name is taken there. */
+    public boolean isRefused(ContainerRef container) {
+        return refused.containsKey(container);
+    }
+
+    /** Returns why a bucket's replication is stalled. A refusal says more than the send failures that it causes. */
+    public Optional<String> problem(ContainerRef container) {
+        return Optional.ofNullable(refused.get(container)).or(() -> streams.problem(container));
+    }
+
+    public List<String> refusedNames() {
+        return refused.keySet().stream().flatMap(container -> directory.findContainer(container).stream())
+                .map(container -> container.name().value()).sorted().toList();
+    }
+
+    /** Returns whether a bucket is selected for replication and the peer has not refused it. */
+    public boolean willReplicate(Site site, ContainerEntry container) throws ObjectStoreException {
+        return site.role() == Role.WRITES && isReplicated(site, container) && !isRefused(container.ref());
     }
 
     /**
@@ -84,11 +95,14 @@ public final class ReplicatedBuckets {
         deletedButRetained = deleted;
     }
 
-    /** Records that the peer retains a replica, before the peer reports it. */
-    void addRetainedAtPeer(ContainerRef container) {
-        Set<ContainerRef> more = new HashSet<>(retainedAtPeer);
-        more.add(container);
-        retainedAtPeer = Set.copyOf(more);
+    private void stop(ContainerRef container, boolean forGood) throws IOException, ObjectStoreException {
+        if (streams.isKnownAtPeer(container)) {
+            // The peer retains its replica, and reports that only after the next announcement.
+            Set<ContainerRef> more = new HashSet<>(retainedAtPeer);
+            more.add(container);
+            retainedAtPeer = Set.copyOf(more);
+        }
+        streams.stop(container, forGood);
     }
 
     /** Returns the buckets that are deleted here, and whose replica the peer retains. */
@@ -112,7 +126,7 @@ public final class ReplicatedBuckets {
 
     /** Marks every never-replicated bucket as local, because the peer is now primary and selects the buckets. */
     public void markLocal() throws ObjectStoreException {
-        for (ContainerEntry container : containers()) {
+        for (ContainerEntry container : siteContext.containers()) {
             if (stream.isWriting(container.ref()) && !stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)
                     && !isLocal(container)) {
                 markLocal(container);
@@ -180,12 +194,12 @@ public final class ReplicatedBuckets {
                 stream.endReplicaRetention(container.ref(), NO_COPY_MARK);
                 stream.endReplicaRetention(container.ref(), ChangeSender.FOLLOWER);
             }
-            for (ContainerEntry container : containers()) {
+            for (ContainerEntry container : siteContext.containers()) {
                 if (isLocal(container) && siteContext.isSelected(site, site.buckets(), container)) {
                     stream.endReplicaRetention(container.ref(), LOCAL_MARK);
                 }
                 if (concerned.test(container.ref()) && !siteContext.isSelected(site, site.buckets(), container)) {
-                    stopper.stopReplicating(container.ref(), /* forGood= */ false);
+                    stop(container.ref(), /* forGood= */ false);
                 }
             }
         } catch (ObjectStoreException e) {
@@ -205,7 +219,7 @@ public final class ReplicatedBuckets {
         requirePrimary(site);
         List<ContainerEntry> ending = new ArrayList<>();
         try {
-            for (ContainerEntry container : containers()) {
+            for (ContainerEntry container : siteContext.containers()) {
                 if (!siteContext.isSelected(site, patterns, container) && stream.isWriting(container.ref())
                         && isReplicated(site, container)) {
                     ending.add(container);
@@ -225,14 +239,15 @@ public final class ReplicatedBuckets {
         try {
             List<ContainerEntry> ending = new ArrayList<>();
             for (String name : names) {
-                ContainerEntry container = containers().stream().filter(each -> each.name().value().equals(name))
-                        .findFirst().orElseThrow(() -> new IOException("there is no bucket " + name));
+                ContainerEntry container = siteContext.containers().stream()
+                        .filter(each -> each.name().value().equals(name)).findFirst()
+                        .orElseThrow(() -> new IOException("there is no bucket " + name));
                 if (!stream.isWriting(container.ref())) {
                     throw new IOException("bucket " + name + " is a site replica here, and site " + site.name()
                             + " has the original; end its replication there when that site is the primary");
                 }
 
-                if (refused.test(container.ref()) && !stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)) {
+                if (isRefused(container.ref()) && !stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)) {
                     throw new IOException("site " + site.name() + " does not accept bucket " + name
                             + ", so there is no copy to keep; leave the bucket out of --buckets and of policies"
                             + " that replicate");
@@ -244,7 +259,7 @@ public final class ReplicatedBuckets {
                         && !isRetainedAtPeer(container.ref())) {
                     stream.retainReplica(container.ref(), NO_COPY_MARK);
                 }
-                stopper.stopReplicating(container.ref(), /* forGood= */ true);
+                stop(container.ref(), /* forGood= */ true);
             }
         } catch (ObjectStoreException e) {
             throw new IOException(e.getMessage(), e);
@@ -254,7 +269,7 @@ public final class ReplicatedBuckets {
 
     /** Unpairs the buckets: replicas become writable, and no change log is retained for the peer. */
     public void unpair() {
-        for (ContainerEntry container : containers()) {
+        for (ContainerEntry container : siteContext.containers()) {
             try {
                 if (!stream.isWriting(container.ref())) {
                     stream.startWriting(container.ref(), 0, Optional.empty());
@@ -273,7 +288,7 @@ public final class ReplicatedBuckets {
             ObjectStoreException {
         List<ContainerEntry> rejoining = new ArrayList<>();
         for (String name : again) {
-            Optional<ContainerEntry> container = containers().stream()
+            Optional<ContainerEntry> container = siteContext.containers().stream()
                     .filter(each -> each.name().value().equals(name)).findFirst();
             if (deletedButRetained.contains(name)) {
                 throw new IOException("bucket " + name + " was deleted here, so its copy at site " + site.name()

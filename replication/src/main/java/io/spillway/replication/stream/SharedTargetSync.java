@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Tracks the targets that both sites read, and sends their encryption keys. The peer gets only the keys of accounts
  * whose buckets it has.
  */
-final class SharedTargetSync implements ChangeSender.SharedTargets {
+public final class SharedTargetSync implements ChangeSender.SharedTargets {
     private final LocalTargets localTargets;
     private final Link link;
     /** Fingerprints of the targets that the other site reads, by name; null until it has said so. */
@@ -24,13 +24,13 @@ final class SharedTargetSync implements ChangeSender.SharedTargets {
     private volatile Set<AccountName> accounts = Set.of();
     private volatile Optional<String> keys = Optional.empty();
 
-    SharedTargetSync(LocalTargets localTargets, Link link) {
+    public SharedTargetSync(LocalTargets localTargets, Link link) {
         this.localTargets = localTargets;
         this.link = link;
     }
 
     /** Records which targets the peer reads. */
-    void setPeerTargets(Map<String, String> there) throws IOException {
+    public void setPeerTargets(Map<String, String> there) throws IOException {
         peerTargets = there;
         keys = currentKeys();
     }
@@ -67,7 +67,7 @@ final class SharedTargetSync implements ChangeSender.SharedTargets {
     }
 
     /** Sends the keys, destroyed ones included, and has the peer destroy all of an account's. */
-    Message.Response sendShred(AccountName account) throws IOException {
+    public Message.Response sendShred(AccountName account) throws IOException {
         return link.send(new Message.TargetKeys(currentKeys().orElse(""), Optional.of(account)));
     }
 
