@@ -10,14 +10,12 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.api.verdict.Depth;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.SealedSite.Role;
@@ -35,11 +33,9 @@ import io.spillway.replication.protocol.Message;
 import io.spillway.replication.protocol.Message.Response;
 import io.spillway.replication.protocol.Message.SiteRequest;
 import io.spillway.replication.protocol.MessageFormat;
-import io.spillway.replication.protocol.MessageFormat.Numbered;
 import io.spillway.replication.settings.SettingsReplica;
 import io.spillway.replication.settings.SettingsSync;
 import io.spillway.replication.settings.TargetClaims;
-import io.spillway.replication.site.Intervals;
 import io.spillway.replication.site.PeerRootKeys;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.Assessed;
@@ -60,26 +56,22 @@ import io.spillway.replication.stream.ReplicatedBuckets;
 import io.spillway.replication.stream.Replicator;
 import io.spillway.replication.stream.SharedTargetSync;
 import io.spillway.replication.stream.StoredRules;
-import io.spillway.replication.transport.BulkPollers;
 import io.spillway.replication.transport.BulkPolls;
 import io.spillway.replication.transport.LongPollLink;
 import io.spillway.replication.transport.PairKey;
 import io.spillway.replication.transport.PeerCall;
 import io.spillway.replication.transport.PeerSiteClient;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The session between two paired sites: heartbeats, the primary's change stream, and role changes. */
+/**
+ * The session between two paired sites. It owns the connection and the threads on which {@link PrimaryLoop} and
+ * {@link SecondaryHandler} run, and executes the operator's commands that need the peer.
+ */
 final class ReplicationSession implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationSession.class);
-    private static final String POLL_PATH = PeerCall.PREFIX + "listen";
-    private static final String BULK_POLL_PATH = PeerCall.PREFIX + "fetch";
-    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
-    /** The longest wait between rounds while nothing changes, which bounds the age of an idle pair's recovery point. */
-    private static final Duration IDLE_WAIT = Duration.ofMillis(500);
-    /** A short delay after an idle period lets further changes share the first one's batch. */
-    private static final Duration BATCH_DELAY = Duration.ofMillis(20);
+    /** Closing waits this long for the calls that are under way. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
     private final SiteContext siteContext;
     private final SealedSites sites;
@@ -87,7 +79,6 @@ final class ReplicationSession implements AutoCloseable {
     private final Optional<PeerSiteClient> peerClient;
     private final LongPollLink awaited;
     private final BulkPolls bulk;
-    private final Optional<BulkPollers> pollers;
     private final SiteRoles roles;
     private final SharedTargetSync targets;
     private final StoredRules rules;
@@ -99,25 +90,17 @@ final class ReplicationSession implements AutoCloseable {
     private final SettingsReplica replica;
     private final SettingsSync settings;
     private final TargetClaims claims;
-    private final SiteTimeline timeline;
-    private final PeerLevel peerLevel;
     private final DivergentWrites leftBehind;
     private final PeerOutageAlarm outageAlarm;
     private final SiteAlarms alarms;
-    private final SwitchoverCheck switchoverCheck;
-    private final FailoverDrill drill;
     private final RetainedReplicas copies;
     private final Promotions promotions;
     private final ReadinessChecks readiness;
     private final PairStatusReader statusReader;
-    private final WithheldShreds shreds;
-    private final PeerRootKeys rootKeys;
     private final Link link;
+    private final PrimaryLoop loop;
+    private final SecondaryHandler handler;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    private final AtomicLong polledRequests = new AtomicLong();
-    private volatile @Nullable String problem;
-    private Instant lastBeat = Instant.EPOCH;
-    private Message.AccountsVersion accountsAsOf = new Message.AccountsVersion(0, 0);
 
     /** @param confirmationTimeout how long the stored roles count as unconfirmed */
     ReplicationSession(SiteContext siteContext, Site site, ChangeSender.Timeouts timeouts,
@@ -130,12 +113,9 @@ final class ReplicationSession implements AutoCloseable {
                 : Optional.of(new PeerSiteClient(site.endpoints(), key));
         this.awaited = new LongPollLink(siteContext.random().nextLong());
         this.bulk = new BulkPolls(awaited, threads, siteContext.random().nextLong());
-        this.pollers = peerClient
-                .map(peer -> new BulkPollers(peer, PeerCall.path(BULK_POLL_PATH, siteContext.namespace()),
-                        this::handleRequest, threads));
-        this.timeline = new SiteTimeline(siteContext);
-        this.peerLevel = new PeerLevel(siteContext);
-        Link link = timeline
+        var timeline = new SiteTimeline(siteContext);
+        var peerLevel = new PeerLevel(siteContext);
+        this.link = timeline
                 .guard(peerLevel.guard(peerClient.isPresent() ? said -> call(said, timeouts.answer()) : bulk));
         siteContext.node().arriving().discardUncommitted(container -> !siteContext.isForeign(container));
         this.receiver = new ChangeReceiver(siteContext.namespace(), siteContext.node(),
@@ -153,29 +133,25 @@ final class ReplicationSession implements AutoCloseable {
         this.leftBehind = new DivergentWrites(siteContext, this::sendAfterSettings, streams::hasPeerRolledBack);
         this.roles = new SiteRoles(siteContext, site, buckets, streams, leftBehind, claims, timeline, peerLevel,
                 timeouts.silence(), confirmationTimeout);
-        this.link = link;
         this.copies = new RetainedReplicas(siteContext, link, roles, buckets);
-        this.drill = new FailoverDrill(siteContext, replica, threads);
-        this.outageAlarm = new PeerOutageAlarm(roles, siteContext.clock(), timeouts.silence(),
-                () -> Optional.ofNullable(problem));
-        this.alarms = new SiteAlarms(siteContext, roles, buckets, streams, leftBehind, settings, outageAlarm);
-        this.switchoverCheck = new SwitchoverCheck(this::verify, threads);
+        var drill = new FailoverDrill(siteContext, replica, threads);
+        var switchoverCheck = new SwitchoverCheck(this::verify, threads);
         var assessor = new SiteAssessor(siteContext, roles, buckets, streams, announcer, receiver.coverage());
         this.promotions = new Promotions(roles, assessor, settings, announcer, switchoverCheck);
+        this.loop = new PrimaryLoop(siteContext, link, roles, timeline, replicator, streams.limit(), targets, settings,
+                switchoverCheck, promotions);
+        this.handler = new SecondaryHandler(siteContext, peerLevel, roles, receiver, replica, buckets, streams, rules,
+                leftBehind, drill, copies, peerClient, threads);
+        this.outageAlarm = new PeerOutageAlarm(roles, siteContext.clock(), timeouts.silence(), loop::problem);
+        this.alarms = new SiteAlarms(siteContext, roles, buckets, streams, leftBehind, settings, outageAlarm);
         this.readiness = new ReadinessChecks(siteContext, roles, assessor, drill, settings, outageAlarm, link);
         this.statusReader = new PairStatusReader(siteContext, roles, buckets, streams, announcer, rules,
                 receiver.coverage(), settings, assessor, outageAlarm);
-        this.shreds = new WithheldShreds(siteContext);
-        this.rootKeys = new PeerRootKeys(siteContext);
-        threads.execute(() -> runUntilClosed(link));
+        threads.execute(() -> loop.run(threads));
         threads.execute(alarms::watch);
         threads.execute(claims::run);
         threads.execute(leftBehind.changes()::mergeLocks);
-        if (peerClient.isPresent()) {
-            for (int i = 0; i < LongPollLink.POLLERS; i++) {
-                threads.execute(this::pollForRequests);
-            }
-        }
+        handler.startPolling();
     }
 
     PairKey key() {
@@ -200,77 +176,6 @@ final class ReplicationSession implements AutoCloseable {
         return link.send(said);
     }
 
-    private void runUntilClosed(Link link) {
-        DirectoryStream stream = siteContext.directory().stream();
-        while (!threads.isShutdown()) {
-            long seen = stream.lastChange();
-            Duration pause = Intervals.POLL;
-            Duration rest = Duration.ZERO;
-            try {
-                if (runRound(link)) {
-                    rest = IDLE_WAIT;
-                    pause = BATCH_DELAY;
-                }
-                problem = null;
-            } catch (IOException | ObjectStoreException e) {
-                problem = e.getMessage();
-                pause = Intervals.RETRY;
-            } catch (RuntimeException e) {
-                if (!threads.isShutdown() && siteContext.directory().isLeader()) {
-                    LOG.error("replication failed because of an internal error; retrying", e);
-                    problem = "an internal error, see the appliance's log: " + e;
-                }
-                pause = Intervals.RETRY;
-            }
-            if (!stream.awaitChange(seen, rest) || !Waits.sleep(pause)) {
-                return;
-            }
-        }
-    }
-
-    /** Runs one round, and returns whether there is nothing to send until the next local change. */
-    private boolean runRound(Link link) throws IOException, ObjectStoreException {
-        siteContext.node().arriving().expireIdle();
-        roles.applyRole();
-        return switch (roles.site().role()) {
-            case WRITES -> runPrimaryRound(link);
-            case HANDS_OVER -> {
-                roles.handOver(link, replicator);
-                yield false;
-            }
-            case RESTORED -> throw new IOException(SiteRoles.restoredMessage(roles.site()));
-            // The secondary only responds to requests.
-            case FOLLOWS -> true;
-        };
-    }
-
-    private boolean runPrimaryRound(Link link) throws IOException, ObjectStoreException {
-        Instant now = siteContext.clock().instant();
-        if (lastBeat.plus(Intervals.HEARTBEAT).isBefore(now)) {
-            Optional<Message.SwitchoverVerdict> finding = switchoverCheck.finding();
-            Message.SiteState other = roles.handle(link.send(roles.newHeartbeat(finding)));
-            timeline.ifPeerReverted(() -> {
-                replicator.resendLost();
-                roles.setRecoveryPoint(Instant.EPOCH);
-            });
-            streams.limit().setSwitchover(other.wish().isPresent());
-            targets.setPeerTargets(other.readable());
-            lastBeat = now;
-            if (switchoverCheck.allows(other.wish(), finding)
-                    && replicator.isReadyForSwitchover(roles.recoveryPoint())) {
-                promotions.decideSwitchover(other.wish().orElseThrow());
-            }
-        }
-        Site site = roles.site();
-        if (site.role() == Role.WRITES) {
-            Instant complete = replicator.runRound(site);
-            if (!settings.isSending()) {
-                roles.setRecoveryPoint(complete);
-            }
-        }
-        return replicator.isIdle();
-    }
-
     DivergentWrites leftBehind() {
         return leftBehind;
     }
@@ -283,154 +188,14 @@ final class ReplicationSession implements AutoCloseable {
         roles.recordContact();
         return switch (PeerCall.operation(path)) {
             case PeerCall.REQUEST ->
-                MessageFormat.encode(handleRequest(MessageFormat.decode(message, SiteRequest.class)));
-            case BULK_POLL_PATH -> bulk.handlePoll(message);
-            case POLL_PATH -> {
+                MessageFormat.encode(handler.handle(MessageFormat.decode(message, SiteRequest.class)));
+            case PeerCall.BULK_POLL -> bulk.handlePoll(message);
+            case PeerCall.POLL -> {
                 roles.markPeerSecondary();
                 yield MessageFormat.encode(awaited.handlePoll(MessageFormat.decodeNumbered(message, Response.class)));
             }
             default -> throw new IOException("the other site asks for " + path + ", which this release does not know");
         };
-    }
-
-    private void pollForRequests() {
-        Optional<Numbered<Response>> reply = Optional.empty();
-        long awaited = 0;
-        while (!threads.isShutdown()) {
-            try {
-                if (roles.site().role() == Role.FOLLOWS) {
-                    // If the last poll failed, the peer may still be waiting for the response that it carried.
-                    ByteBuffer[] last = MessageFormat
-                            .encode(System.nanoTime() - awaited < 0 ? reply : Optional.empty());
-                    long before = polledRequests.get();
-                    Optional<Numbered<SiteRequest>> heard = MessageFormat
-                            .decodeNumbered(peerClient.orElseThrow().call(PeerCall.path(POLL_PATH,
-                                    siteContext.namespace()),
-                                    RESPONSE_TIMEOUT, last), SiteRequest.class);
-                    roles.recordContact();
-                    if (heard.isPresent()) {
-                        polledRequests.incrementAndGet();
-                    } else if (polledRequests.get() == before) {
-                        // A primary would have sent a heartbeat to one of the pollers.
-                        roles.markPeerSecondary();
-                    }
-                    reply = Optional.empty();
-                    awaited = System.nanoTime() + LongPollLink.TIMEOUT.toNanos();
-                    reply = heard.map(said -> new Numbered<>(said.number(), handleRequest(said.message())));
-                } else if (!Waits.sleep(Intervals.HEARTBEAT)) {
-                    return;
-                }
-            } catch (IOException | RuntimeException e) {
-                LOG.debug("polling the other site failed", e);
-                if (!Waits.sleep(Intervals.RETRY)) {
-                    return;
-                }
-            }
-        }
-    }
-
-    private Response handleRequest(SiteRequest said) {
-        try {
-            Optional<String> refusal = peerLevel.screen(said);
-            if (refusal.isPresent()) {
-                return new Message.Failed(refusal.get());
-            }
-            return switch (said) {
-                case Message.Heartbeat beat -> roles.handle(beat);
-                case Message.OfferPrimaryRole offer -> roles.handle(offer);
-                case SiteRequest _ when roles.site().role() != Role.FOLLOWS -> new Message.Failed(
-                        "the other site is also a primary, in epoch " + roles.site().epoch());
-                case SiteRequest _ when !NamespaceCheck.allows(siteContext, said) ->
-                    new Message.Failed("the sites are paired for namespace " + siteContext.namespace() + " only");
-                case Message.Accounts accounts -> {
-                    leftBehind.changes().settleKnown(accounts.containers());
-                    yield applyUpdate(accounts);
-                }
-                case Message.Settings(var request) -> {
-                    // The change of roles records whether this site has diverged.
-                    roles.applyRole();
-                    yield new Message.Settings(replica.handle(request));
-                }
-                case Message.GetContainerState(ContainerRef container) -> receiver.reportState(container);
-                case Message.ApplySection(ContainerRef container, var section, var targets) -> {
-                    Response stands = receiver.receive(container, section, targets);
-                    leftBehind.recount(container);
-                    if (section.settings().isPresent()) {
-                        leftBehind.changes().settleEqual(container, section.settings().get());
-                    }
-                    yield stands;
-                }
-                case Message.RemoteLocations places -> receiver.receive(places);
-                case Message.TargetKeys keys -> applyUpdate(keys);
-                case Message.Compare(ContainerRef container, var check) -> receiver.compare(container, check);
-                case Message.RollBack(ContainerRef container, long position) -> {
-                    Response stands = receiver.rollBackTo(container, position);
-                    leftBehind.count(container);
-                    yield stands;
-                }
-                case Message.Pieces pieces -> receiver.receive(pieces);
-                case Message.Preview preview -> receiver.preview(preview);
-                case Message.StartFetching _ -> {
-                    pollers.ifPresent(BulkPollers::start);
-                    yield new Message.Ack(0);
-                }
-                case Message.FetchLateVersion wanted -> receiver.readForBackfill(wanted);
-                case Message.FetchLateBytes wanted when receiver.isShared(wanted.container()) ->
-                    streams.readForBackfill(wanted);
-                case Message.FetchLateBytes _ -> new Message.Failed("the bucket is not shared");
-                case Message.BeginDrill request -> new Message.DrillResult(drill.startOrPoll(request,
-                        roles.recoveryPoint()));
-                case Message.VerifySiteReplicas asked -> copies.verifyReplicas(asked);
-                case Message.ListDivergent wanted -> {
-                    // A site that has just stepped down may still be setting its writes aside.
-                    roles.applyRole();
-                    yield leftBehind.handle(wanted);
-                }
-                case Message.ListChanges(var wanted, var after) ->
-                    new Message.ChangePage(leftBehind.changes().page(wanted, after));
-                case Message.ResolveChanges request -> leftBehind.changes().settle(request);
-                case Message.ReadDivergent wanted -> leftBehind.handle(wanted);
-                case Message.DropDivergent wanted -> leftBehind.handle(wanted);
-            };
-        } catch (IOException | ObjectStoreException | RuntimeException e) {
-            LOG.warn("a request of the other site failed", e);
-            return new Message.Failed(String.valueOf(e.getMessage()));
-        }
-    }
-
-    /**
-     * Applies the primary's accounts. A delayed message is rejected, because it would restore what has been removed
-     * since.
-     */
-    private synchronized Response applyUpdate(Message.Accounts accounts) throws IOException, ObjectStoreException {
-        // Settle the roles first, so that an unreplicated bucket is not mistaken for one that the primary deleted.
-        roles.applyRole();
-        if (accounts.as().isBefore(accountsAsOf)) {
-            return new Message.Failed("a newer update of the accounts has already arrived");
-        }
-        accountsAsOf = accounts.as();
-        buckets.markLocal();
-        if (accounts.targetKeys().isPresent()) {
-            shreds.importKeys(accounts.targetKeys().get(), receiver.followingAccounts());
-        }
-        shreds.endRejoin();
-        sites.update(same -> same.buckets().equals(accounts.patterns()) && same.strict().equals(accounts.strict())
-                ? same
-                : same.withBuckets(accounts.patterns()).withStrictOrder(accounts.strict()));
-        rules.adopt(accounts.rules());
-        rootKeys.remember(accounts.rootKey());
-        return receiver.receive(accounts).withRootKey(rootKeys.own());
-    }
-
-    private Response applyUpdate(Message.TargetKeys keys) throws IOException, ObjectStoreException {
-        roles.applyRole();
-        shreds.importKeys(keys.keys(), receiver.followingAccounts());
-        if (keys.shredded().isEmpty()) {
-            return new Message.Ack(0);
-        }
-        var report = new Message.KeyReport(siteContext.targets().shred(keys.shredded().get()));
-        shreds.confirmShred(keys.shredded().get());
-        return report;
     }
 
     Optional<Instant> recoveryPoint() {
@@ -561,7 +326,7 @@ final class ReplicationSession implements AutoCloseable {
             throw new IOException("only the primary can confirm that; shred the account there too");
         }
         try {
-            shreds.confirmShred(account);
+            new WithheldShreds(siteContext).confirmShred(account);
         } catch (ObjectStoreException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -611,12 +376,12 @@ final class ReplicationSession implements AutoCloseable {
     }
 
     PairStatus status() {
-        return statusReader.read(Optional.ofNullable(problem));
+        return statusReader.read(loop.problem());
     }
 
     /** Unpairs the sites. Call it after closing this session. */
     void unpair(Site site) {
-        rootKeys.delete();
+        new PeerRootKeys(siteContext).delete();
         replica.unpair();
         buckets.unpair();
         alarms.clear(site);
@@ -636,7 +401,7 @@ final class ReplicationSession implements AutoCloseable {
         streams.close();
         peerClient.ifPresent(PeerSiteClient::close);
         try {
-            boolean _ = threads.awaitTermination(RESPONSE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            boolean _ = threads.awaitTermination(CLOSE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

@@ -11,6 +11,8 @@ public interface PeerCall {
     String SCHEME = "Spillway ";
     String PAIR = PREFIX + "pair";
     String REQUEST = PREFIX + "say";
+    String POLL = PREFIX + "listen";
+    String BULK_POLL = PREFIX + "fetch";
 
     /** The path of an operation in a namespace, such as {@code /_site/1/lab~pair}. The call's ticket covers it. */
     static String path(String operation, NamespaceName namespace) {

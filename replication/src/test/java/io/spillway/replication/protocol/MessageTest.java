@@ -14,7 +14,7 @@ class MessageTest {
             List.of(), List.of(), List.of("*"), List.of(), Optional.empty(), Optional.empty(), Optional.empty(),
             Optional.empty());
 
-    private record AccountsOfFormat26(List<String> keys, Map<String, String> limits, Optional<Boolean> bucketsOnly) {}
+    record AccountsOfFormat26(List<String> keys, Map<String, String> limits, Optional<Boolean> bucketsOnly) {}
 
     @Test
     void anAnnouncementHasTheFieldsThatTheReleaseOfFormat26Requires() {
