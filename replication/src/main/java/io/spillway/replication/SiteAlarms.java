@@ -21,7 +21,8 @@ import io.spillway.replication.site.AlarmSink;
 import io.spillway.replication.site.Intervals;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.stream.BlockedBuckets;
-import io.spillway.replication.stream.Replicator;
+import io.spillway.replication.stream.BucketStreams;
+import io.spillway.replication.stream.ReplicatedBuckets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +38,8 @@ final class SiteAlarms {
     private final SiteContext siteContext;
     private final AlarmSink alarms;
     private final SiteRoles roles;
-    private final Replicator replicator;
+    private final ReplicatedBuckets buckets;
+    private final BucketStreams streams;
     private final DivergentWrites leftBehind;
     private final SettingsSync settings;
     private final PeerOutageAlarm outageAlarm;
@@ -45,14 +47,16 @@ final class SiteAlarms {
     private Instant lastCleanup;
     /** When the secondary last refused no bucket. */
     private Instant allAcceptedAt;
+    private boolean peerWasOutdated;
 
-    SiteAlarms(SiteContext siteContext, SiteRoles roles, Replicator replicator, DivergentWrites leftBehind,
-            SettingsSync settings, PeerOutageAlarm outageAlarm) {
+    SiteAlarms(SiteContext siteContext, SiteRoles roles, ReplicatedBuckets buckets, BucketStreams streams,
+            DivergentWrites leftBehind, SettingsSync settings, PeerOutageAlarm outageAlarm) {
         this.settings = settings;
         this.siteContext = siteContext;
         this.alarms = siteContext.alarms();
         this.roles = roles;
-        this.replicator = replicator;
+        this.buckets = buckets;
+        this.streams = streams;
         this.leftBehind = leftBehind;
         this.outageAlarm = outageAlarm;
         this.startedAt = siteContext.clock().instant();
@@ -92,22 +96,29 @@ final class SiteAlarms {
         roles.divergence().ifPresentOrElse(problem -> alarms.raise(timelineSubject(site), problem),
                 () -> alarms.clear(timelineSubject(site)));
         checkTargets(site);
-        checkFunctions(site);
         checkLeftBehind(site);
         checkBlockedBuckets(site);
         checkRefusedBuckets(site, rpoCutoff);
         settings.problem().ifPresentOrElse(problem -> alarms.raise(settingsSubject(site), problem),
                 () -> alarms.clear(settingsSubject(site)));
+        checkPeer(site, rpoCutoff);
         if (startedAt.isBefore(rpoCutoff)) {
-            checkPeer(site, rpoCutoff);
             checkLateObjects(site, rpoCutoff);
         }
     }
 
+    /** An outage and a lag get the RPO to pass. An outdated peer is reported at once, because it needs an operator. */
     private void checkPeer(Site site, Instant rpoCutoff) {
         Optional<String> silent = outageAlarm.outageLongerThan(siteContext.rpo(), site);
+        Optional<String> outdated = roles.outdatedPeer();
         if (silent.isPresent()) {
             alarms.raise(subject(site), silent.get());
+        } else if (outdated.isPresent()) {
+            alarms.raise(subject(site), outdated.get());
+        } else if (!startedAt.isBefore(rpoCutoff)) {
+            if (peerWasOutdated) {
+                alarms.clear(subject(site));
+            }
         } else if (roles.recoveryPoint().isBefore(rpoCutoff)) {
             alarms.raise(subject(site), (roles.recoveryPoint().equals(Instant.EPOCH)
                     ? "the secondary has not received everything yet"
@@ -116,10 +127,11 @@ final class SiteAlarms {
         } else {
             alarms.clear(subject(site));
         }
+        peerWasOutdated = outdated.isPresent();
     }
 
     private void checkLateObjects(Site site, Instant rpoCutoff) {
-        long waiting = replicator.countLateSince(rpoCutoff);
+        long waiting = streams.countLateSince(rpoCutoff);
         if (waiting > 0) {
             alarms.raise(lateObjectsSubject(site),
                     waiting + " or more objects are missing their data at the secondary; spillway site status lists"
@@ -130,7 +142,7 @@ final class SiteAlarms {
     }
 
     private void checkBlockedBuckets(Site site) {
-        Map<String, String> blocked = replicator.blocked().describe(BLOCKED_GRACE);
+        Map<String, String> blocked = streams.blocked().describe(BLOCKED_GRACE);
         if (blocked.isEmpty()) {
             alarms.clear(blockedSubject(site));
         } else {
@@ -140,7 +152,7 @@ final class SiteAlarms {
 
     /** The recovery point does not wait for such a bucket, so the alarm for lag stays quiet. */
     private void checkRefusedBuckets(Site site, Instant rpoCutoff) {
-        List<String> names = site.role() == Role.WRITES ? replicator.refusedNames() : List.of();
+        List<String> names = site.role() == Role.WRITES ? buckets.refusedNames() : List.of();
         if (names.isEmpty()) {
             allAcceptedAt = siteContext.clock().instant();
             alarms.clear(bucketsSubject(site));
@@ -162,18 +174,6 @@ final class SiteAlarms {
                     + ", so nothing moves there and deleted objects are not removed. Take over each with: spillway"
                     + " target take-over "
                     + names.getFirst());
-        }
-    }
-
-    private void checkFunctions(Site site) {
-        if (site.role() == Role.WRITES && replicator.withholdsFunctions()) {
-            alarms.raise(functionsSubject(site),
-                    "the standby is below format level 24 and runs no functions, so it serves"
-                            + " objects that a get: function would redact or refuse; keep clients away from it,"
-                            + " upgrade it,"
-                            + " and run there: spillway cluster upgrade finish");
-        } else {
-            alarms.clear(functionsSubject(site));
         }
     }
 
@@ -207,7 +207,6 @@ final class SiteAlarms {
         alarms.clear(lateObjectsSubject(site));
         alarms.clear(bucketsSubject(site));
         alarms.clear(leftBehindSubject(site));
-        alarms.clear(functionsSubject(site));
         alarms.clear(targetsSubject(site));
         alarms.clear(timelineSubject(site));
         alarms.clear(settingsSubject(site));
@@ -235,10 +234,6 @@ final class SiteAlarms {
 
     private static AlarmSubject targetsSubject(Site site) {
         return AlarmKind.SITE_TARGETS.of(site.name());
-    }
-
-    private static AlarmSubject functionsSubject(Site site) {
-        return AlarmKind.SITE_FUNCTIONS.of(site.name());
     }
 
     private static AlarmSubject leftBehindSubject(Site site) {

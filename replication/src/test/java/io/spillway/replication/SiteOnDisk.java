@@ -51,6 +51,7 @@ import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
@@ -78,6 +79,7 @@ import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.registry.SealedSites;
+import io.spillway.cluster.registry.SyncRecord;
 import io.spillway.cluster.store.AccountAuthoriser;
 import io.spillway.keys.AccountKeys;
 import io.spillway.keys.MasterKey;
@@ -128,6 +130,7 @@ final class SiteOnDisk implements AutoCloseable {
     private @Nullable SealedSites stored;
     private @Nullable AccountKeys accountKeys;
     private volatile @Nullable SitePair pair;
+    private volatile @Nullable OldSite standIn;
 
     /** What becomes of a call. */
     interface Fault {
@@ -207,6 +210,7 @@ final class SiteOnDisk implements AutoCloseable {
     }
 
     void open() throws Exception {
+        standIn = null;
         SecureRandom random = new SecureRandom();
         SiteAuthoriser authoriser = new SiteAuthoriser(new AccountAuthoriser(), _ -> pair().siteForWrite());
         Storage usual = Storage.DEFAULT;
@@ -317,7 +321,10 @@ final class SiteOnDisk implements AutoCloseable {
             String authorization = String.valueOf(exchange.getRequestHeaders().getFirst("Authorization"));
             byte[] call = exchange.getRequestBody().readAllBytes();
             recorder.accept(new Recorded(path, authorization, call));
-            Optional<PeerCall> visit = there == null ? Optional.empty() : there.admit(path, authorization);
+            OldSite old = standIn;
+            Optional<PeerCall> visit = old != null
+                    ? old.admit(path, authorization)
+                    : there == null ? Optional.empty() : there.admit(path, authorization);
             if (visit.isEmpty()) {
                 exchange.sendResponseHeaders(there == null ? 503 : 403, -1);
                 return;
@@ -535,6 +542,21 @@ final class SiteOnDisk implements AutoCloseable {
             }
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
+    }
+
+    /** Ends replication, but not the node, and leaves no record of exchanged settings, as format level 24 did. */
+    void revertToLevel24() throws Exception {
+        SitePair former = pair();
+        pair = null;
+        former.close();
+        await("the calls under way end", () -> underWay.get() == 0);
+        new SyncRecord(node().directory(), NamespaceName.DEFAULT).clear();
+    }
+
+    /** Stops this site, and lets an old one answer at its address until {@link #open} upgrades it. */
+    void replaceWith(OldSite old) {
+        stop();
+        standIn = old;
     }
 
     /** Closes the node, so that the other site finds nobody; the door stays. */

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.api.verdict.SiteClaims;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.DivergentChange;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.Section.Standing;
 import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
@@ -29,7 +29,10 @@ import io.spillway.replication.site.Intervals;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.VerificationReport;
 import io.spillway.replication.stream.BlockedBuckets;
+import io.spillway.replication.stream.BucketStreams;
 import io.spillway.replication.stream.ChangeSender;
+import io.spillway.replication.stream.PeerLevel;
+import io.spillway.replication.stream.ReplicatedBuckets;
 import io.spillway.replication.stream.Replicator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,10 +59,12 @@ public final class SiteRoles {
     private final SiteContext siteContext;
     private final SealedSites sites;
     private final DirectoryStream stream;
-    private final Replicator replicator;
+    private final ReplicatedBuckets buckets;
+    private final BucketStreams streams;
     private final DivergentWrites leftBehind;
     private final TargetClaims claims;
     private final SiteTimeline timeline;
+    private final PeerLevel peerLevel;
     private final WithheldShreds shreds;
     private final LostPeerMark lostPeer;
     private final Duration peerTimeout;
@@ -86,15 +91,18 @@ public final class SiteRoles {
      * @param peerTimeout the time after which the peer counts as unreachable
      * @param confirmationTimeout how long the stored roles count as unconfirmed, unless the peer responds earlier
      */
-    public SiteRoles(SiteContext siteContext, Site site, Replicator replicator, DivergentWrites leftBehind,
-            TargetClaims claims, SiteTimeline timeline, Duration peerTimeout, Duration confirmationTimeout) {
+    public SiteRoles(SiteContext siteContext, Site site, ReplicatedBuckets buckets, BucketStreams streams,
+            DivergentWrites leftBehind, TargetClaims claims, SiteTimeline timeline, PeerLevel peerLevel,
+            Duration peerTimeout, Duration confirmationTimeout) {
         this.siteContext = siteContext;
         this.sites = siteContext.sites();
         this.stream = siteContext.directory().stream();
-        this.replicator = replicator;
+        this.buckets = buckets;
+        this.streams = streams;
         this.leftBehind = leftBehind;
         this.claims = claims;
         this.timeline = timeline;
+        this.peerLevel = peerLevel;
         this.shreds = new WithheldShreds(siteContext);
         this.lostPeer = new LostPeerMark(siteContext);
         this.peerTimeout = peerTimeout;
@@ -174,12 +182,11 @@ public final class SiteRoles {
                     ? reason
                     : "the other site answered " + answer);
         }
-        replicator.setPeerLevel(other.level().orElse(FormatLevel.BASE.number()));
         peerEpoch = other.epoch();
         peerIsSecondary = other.role() == Role.FOLLOWS;
         peerIsPrimary = other.role() == Role.WRITES;
         leftBehind.setPeerCount(other.left());
-        leftBehind.changes().setPeerCount(other.changes());
+        leftBehind.changes().setPeerCount(other.changes().orElse(DivergentChange.Count.NONE));
         if (other.marks().isPresent()) {
             timeline.compare(other.marks().get(), site().role());
         }
@@ -189,6 +196,7 @@ public final class SiteRoles {
         }
         roleConfirmed = true;
         timeline.requireUndiverged();
+        peerLevel.requireNoProblem();
         if (!peerIsSecondary && site().role() == Role.WRITES) {
             throw new IOException(SPLIT_BRAIN_MESSAGE);
         }
@@ -199,12 +207,17 @@ public final class SiteRoles {
     public Map<String, String> blockedBuckets() {
         return sites.find().filter(site -> site.role() == Role.FOLLOWS).isPresent()
                 ? blockedAtPeer
-                : replicator.blocked().describe(Duration.ZERO);
+                : streams.blocked().describe(Duration.ZERO);
     }
 
     /** Returns the alarm text if either site was reverted or cloned. */
     public Optional<String> divergence() {
         return sites.find().flatMap(site -> timeline.problem(site.role(), recoveryPoint)).or(shreds::problem);
+    }
+
+    /** Returns the alarm text if the peer's format level is too low for replication. */
+    public Optional<String> outdatedPeer() {
+        return peerLevel.problem();
     }
 
     /** Returns the alarm text if both sites are primary in the same epoch. */
@@ -259,7 +272,7 @@ public final class SiteRoles {
         Site site = site();
         return new Message.SiteState(site.role(), site.epoch(), switchoverRequest, leftBehind.localCount(),
                 siteContext.targets().fingerprints(), Optional.of(siteContext.directory().levels().current().number()),
-                Optional.of(leftBehind.changes().localCount()), timeline.marks());
+                Optional.of(leftBehind.changes().localCount()), Optional.of(timeline.marks()));
     }
 
     /**
@@ -315,13 +328,13 @@ public final class SiteRoles {
     }
 
     private void applyRoleToAll(Site site) throws ObjectStoreException {
-        for (ContainerEntry container : replicator.replicatedBuckets().containers()) {
+        for (ContainerEntry container : siteContext.containers()) {
             try {
                 applyRole(container, site);
             } catch (ObjectStoreException.Damaged e) {
                 LOG.warn("bucket {} is damaged, and does not change its role with this site", container.name(), e);
             }
-            replicator.resetBucket(container.ref());
+            streams.resetBucket(container.ref());
         }
     }
 
@@ -331,11 +344,10 @@ public final class SiteRoles {
             // and the replica never does.
             return;
         }
-        if (site.role() == Role.FOLLOWS
-                && (replicator.isRefused(container.ref()) || replicator.replicatedBuckets().wasRefused(container))) {
-            replicator.replicatedBuckets().markLocal(container);
+        if (site.role() == Role.FOLLOWS && (buckets.isRefused(container.ref()) || buckets.wasRefused(container))) {
+            buckets.markLocal(container);
         }
-        if (site.role() == Role.FOLLOWS && replicator.replicatedBuckets().isLocal(container)) {
+        if (site.role() == Role.FOLLOWS && buckets.isLocal(container)) {
             return;
         }
         boolean writing = stream.isWriting(container.ref());
@@ -374,7 +386,7 @@ public final class SiteRoles {
      * Sends the remaining changes, and offers the primary role to the peer. On timeout this site stays primary, but
      * after an offer it must first confirm that the peer did not accept.
      */
-    public void handOver(Link link) throws IOException, ObjectStoreException {
+    public void handOver(Link link, Replicator replicator) throws IOException, ObjectStoreException {
         long next = site().epoch() + 1;
         Instant end = switchoverStartedAt.plus(SWITCHOVER_TIMEOUT);
         try {
@@ -404,7 +416,7 @@ public final class SiteRoles {
     public Message.Heartbeat newHeartbeat(Optional<SwitchoverVerdict> found) throws IOException, ObjectStoreException {
         Site site = site();
         return new Message.Heartbeat(siteContext.self(), site.role(), site.epoch(), recoveryPoint, found,
-                timeline.advance(), Optional.of(replicator.blocked().describe(Duration.ZERO)));
+                Optional.of(timeline.advance()), Optional.of(streams.blocked().describe(Duration.ZERO)));
     }
 
     /** Aborts a switchover and stays primary. If the peer may hold an offer, it must acknowledge this first. */
@@ -413,7 +425,7 @@ public final class SiteRoles {
             Response answer;
             try {
                 answer = link.send(new Message.Heartbeat(siteContext.self(), Role.WRITES, epoch, recoveryPoint,
-                        Optional.empty(), timeline.marks(), Optional.empty()));
+                        Optional.empty(), Optional.of(timeline.marks()), Optional.empty()));
             } catch (IOException e) {
                 throw new IOException("the other site stopped answering during the failover: " + e.getMessage()
                         + ". If it is lost, make this site the primary again with: spillway site promote --lost", e);
@@ -467,6 +479,7 @@ public final class SiteRoles {
         if (site().role() == Role.WRITES) {
             throw new IOException("this site is already the primary");
         }
+        peerLevel.requireNoProblem();
         if (timeline.hasPeerDiverged()) {
             throw new IOException(SiteTimeline.PEER_DIVERGED_MESSAGE);
         }
@@ -523,7 +536,7 @@ public final class SiteRoles {
             claims.recordClaims(next);
             sites.update(same -> same.withRole(Role.WRITES, next));
             roleConfirmed = true;
-        } else if (otherTalks && !peerIsSecondary && !timeline.hasPeerDiverged()) {
+        } else if (otherTalks && !peerIsSecondary && !timeline.hasPeerDiverged() && peerLevel.problem().isEmpty()) {
             throw new IOException(
                     "the other site answers; without --lost, a planned failover waits for its latest writes");
         } else {
