@@ -121,12 +121,12 @@ final class SectionSource {
     void requireApplicable(Section section) throws IOException {
         if (!canApply(section)) {
             throw new IOException("the bucket has objects or settings of format level "
-                    + section.minimumLevel().number() + ", and the other site has level " + peerLevel.number()
+                    + section.requiredFeature().orElseThrow().level().number() + ", and the other site has level " + peerLevel.number()
                     + "; upgrade that site, then run there: spillway cluster upgrade finish");
         }
     }
 
     private boolean canApply(Section section) {
-        return peerLevel.number() >= section.minimumLevel().number();
+        return section.requiredFeature().map(peerLevel::has).orElse(true);
     }
 }
