@@ -15,6 +15,8 @@
     <module>erasure-codec</module>
     <module>data-directory</module>
     <module>link</module>
+    <module>container-file</module>
+    <module>raft-log</module>
     <module>directory</module>
     <module>chunks</module>
     <module>keys</module>

@@ -20,6 +20,7 @@
     <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>line</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>container-file</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>directory</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>policies</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>erasure-codec</artifactId></dependency>

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import io.spillway.cluster.api.digest.Digests;
-import io.spillway.demo.DemoException;
 import io.spillway.demo.SourceFiles.SourceFile;
 import io.spillway.share.survey.ShareSurvey;
 import io.spillway.transfer.folder.FileStatus;

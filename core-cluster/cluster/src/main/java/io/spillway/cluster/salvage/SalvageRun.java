@@ -44,7 +44,7 @@ import io.spillway.cluster.directory.container.backup.BackupIncrement;
 import io.spillway.cluster.directory.container.backup.ContainerRestore;
 import io.spillway.cluster.directory.container.backup.InlineBodies;
 import io.spillway.cluster.directory.engine.port.RegistryDirectory;
-import io.spillway.cluster.directory.raft.LogPosition;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.rebuild.SalvageCatalog;
 import io.spillway.cluster.store.LocalNode;
 import io.spillway.line.pace.Throttle;

@@ -47,7 +47,7 @@ import io.spillway.cluster.directory.UpkeepCommand.CorrectUsage;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.DirectorySettings;
-import io.spillway.cluster.directory.engine.Writes;
+import io.spillway.cluster.directory.Writes;
 import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.keys.MasterKey;
 import io.spillway.keys.MasterKeySource;

@@ -1,5 +1,6 @@
 package io.spillway.cluster.api.file;
 
+import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -56,5 +57,17 @@ public final class FileTrees {
                 Files.deleteIfExists(path);
             }
         }
+    }
+
+    /** Returns whether the cause is ENOSPC or EDQUOT, which Java reports only by message. */
+    public static boolean isOutOfSpace(@Nullable Throwable error) {
+        for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+            String text = String.valueOf(cause.getMessage());
+            if (cause instanceof IOException
+                    && (text.contains("No space left on device") || text.contains("Disk quota exceeded"))) {
+                return true;
+            }
+        }
+        return false;
     }
 }

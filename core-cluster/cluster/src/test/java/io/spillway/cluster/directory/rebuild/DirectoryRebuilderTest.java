@@ -57,7 +57,7 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.SealedSecret;
 import io.spillway.cluster.directory.SealedSite;
-import io.spillway.cluster.directory.engine.Writes;
+import io.spillway.cluster.directory.Writes;
 import io.spillway.cluster.directory.rebuild.DirectoryRebuilder.Secrets;
 import io.spillway.keys.MasterKey;
 import io.spillway.keys.MasterKeySource;

@@ -61,7 +61,7 @@ import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import io.spillway.cluster.directory.engine.routing.GroupService;
 import io.spillway.cluster.directory.engine.routing.RemoteGroup;
 import io.spillway.cluster.directory.engine.routing.RootView;
-import io.spillway.cluster.directory.raft.LogPosition;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.rebuild.UnfinishedRestore;
 import io.spillway.cluster.directory.topology.GroupMap;

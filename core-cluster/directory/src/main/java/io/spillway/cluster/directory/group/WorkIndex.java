@@ -12,7 +12,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.directory.container.ContainerWork;
-import io.spillway.cluster.directory.raft.LogPosition;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.FileFormat;
 import io.spillway.cluster.directory.sqlite.LoggedFile;

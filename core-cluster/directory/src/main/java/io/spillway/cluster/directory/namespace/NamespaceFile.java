@@ -35,7 +35,7 @@ import io.spillway.cluster.directory.SealedWebhook;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.ContainerFiles.Damage;
 import io.spillway.cluster.directory.container.OperationTable;
-import io.spillway.cluster.directory.raft.LogPosition;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.LoggedFile;

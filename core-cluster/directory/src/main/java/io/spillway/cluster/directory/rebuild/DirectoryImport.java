@@ -16,7 +16,7 @@ import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.container.backup.ContainerImport;
 import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.directory.namespace.NamespaceRestore;
-import io.spillway.cluster.directory.raft.LogPosition;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /** Builds a directory offline from imported files. The node's first start begins its log. */

@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.directory.Writes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -22,7 +23,7 @@ import io.spillway.cluster.directory.engine.replica.DirectoryDiskSpace;
 import io.spillway.cluster.directory.engine.replica.FileWorkers;
 import io.spillway.cluster.directory.engine.replica.GroupApplier;
 import io.spillway.cluster.directory.engine.replica.GroupFiles;
-import io.spillway.cluster.directory.raft.LogPosition;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.sqlite.VolumeExhaustedException;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;
 import org.junit.jupiter.api.Test;

@@ -41,7 +41,7 @@ import io.spillway.cluster.directory.TieringCommand.PlanIntents;
 import io.spillway.cluster.directory.UpkeepCommand.NoteCount;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.command.Operation;
-import io.spillway.cluster.directory.raft.LogPosition;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.sqlite.Database;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -29,7 +29,7 @@ import io.spillway.cluster.directory.engine.routing.LeaderCalls;
 import io.spillway.cluster.directory.engine.routing.RemoteGroup;
 import io.spillway.cluster.directory.engine.routing.RootFeed;
 import io.spillway.cluster.directory.group.WorkIndex;
-import io.spillway.cluster.directory.raft.LogPosition;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;
 import io.spillway.cluster.link.RefusedCall;

@@ -19,7 +19,7 @@ import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.directory.engine.placement.Groups;
 import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
 import io.spillway.cluster.directory.engine.replica.GroupFiles;
-import io.spillway.cluster.directory.raft.LogPosition;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.link.NodeAddress;

@@ -30,7 +30,7 @@ import io.spillway.cluster.directory.engine.recovery.FileRepairs;
 import io.spillway.cluster.directory.engine.recovery.OtherMembers;
 import io.spillway.cluster.directory.engine.routing.RootView;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
-import io.spillway.cluster.directory.raft.LogPosition;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.raft.Membership;
 import io.spillway.cluster.directory.raft.ProposalOutcomeUnknown;
 import io.spillway.cluster.directory.raft.ReplicatedLog;

@@ -42,7 +42,7 @@ import io.spillway.cluster.directory.engine.recovery.FileRepairs;
 import io.spillway.cluster.directory.engine.routing.RootFeed;
 import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.directory.raft.BatchApplier;
-import io.spillway.cluster.directory.raft.LogPosition;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.sqlite.DirectoryCounters;
