@@ -1,5 +1,8 @@
 package io.spillway.cluster.directory.container;
 
+import java.nio.file.FileSystems;
+import java.nio.file.FileSystem;
+import java.net.URISyntaxException;
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.constantpool.StringEntry;
@@ -174,10 +177,13 @@ class QueryPlanTest {
     }
 
     /** Finds the statements among the string constants of a package and its subpackages. */
-    private static Set<String> constantStatements(Class<?> inPackage) throws IOException {
+    private static Set<String> constantStatements(Class<?> inPackage) throws IOException, URISyntaxException {
         Set<String> statements = new TreeSet<>();
-        try (var classes = Files.walk(
-                Path.of("target", "classes", inPackage.getPackageName().replace('.', '/')))) {
+        Path module = Path.of(inPackage.getProtectionDomain().getCodeSource().getLocation().toURI());
+        // The classes of another module come as a jar once it has been packaged.
+        try (FileSystem jar = Files.isDirectory(module) ? null : FileSystems.newFileSystem(module);
+                var classes = Files.walk((jar == null ? module : jar.getPath("/"))
+                        .resolve(inPackage.getPackageName().replace('.', '/')))) {
             for (Path type : classes.filter(Files::isRegularFile).toList()) {
                 for (var entry : ClassFile.of().parse(type).constantPool()) {
                     // A constant that ends with a space is the beginning of several statements.
