@@ -46,7 +46,7 @@ final class IdentityFactory {
 
     @Singleton
     ShareLinks shareLinks(ClusterNode cluster) {
-        return new ShareLinks(cluster.directory().stateStore(), cluster.directory().levels(), store, random, clock);
+        return new ShareLinks(cluster.directory().stateStore(), store, random, clock);
     }
 
     @Singleton

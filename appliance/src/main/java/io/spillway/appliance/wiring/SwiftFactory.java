@@ -124,7 +124,7 @@ final class SwiftFactory {
         @Override
         public boolean swapAccountMetadata(AccountName account, Optional<String> expected, String document)
                 throws ObjectStoreException {
-            rows.awaitWritable(account, "Swift account metadata");
+            rows.awaitWritable(account);
             // This also creates the account of a Keystone project.
             return rows.swap(account + ROW, expected, document);
         }
@@ -141,11 +141,6 @@ final class SwiftFactory {
             ClusterFactory.AUTHORISER.authorise(context, action,
                     new Resource.ObjectResource(bucket.account(), bucket.name(), object.key()),
                     new StoredAccess(directory, bucket, object));
-        }
-
-        @Override
-        public void requireUpgraded(AccountName account, String feature) throws ObjectStoreException {
-            rows.awaitWritable(account, feature);
         }
 
         private ContainerEntry find(ContainerName bucket) throws ObjectStoreException {

@@ -125,7 +125,7 @@ final class TargetFactory {
     @Singleton
     EvacuationJobs evacuationJobs(Evacuations evacuations) {
         return shutdown.add("evacuations", new EvacuationJobs(evacuations,
-                new JobRunner.Host(new JobHistory(directory.stateStore(), directory.levels()), directory::isLeader,
+                new JobRunner.Host(new JobHistory(directory.stateStore()), directory::isLeader,
                         clock)));
     }
 

@@ -130,7 +130,7 @@ final class TieringFactory {
                 new BackupSchedule(directory.stateStore(), configuration.tier().backupInterval(), clock),
                 new RestoreCheck(engine, open, keys, directory.stateStore(), directory.levels()),
                 directory::settingsStamp,
-                new JobRunner.Host(new JobHistory(directory.stateStore(), directory.levels()), engine::isRootLeader,
+                new JobRunner.Host(new JobHistory(directory.stateStore()), engine::isRootLeader,
                         clock)));
     }
 

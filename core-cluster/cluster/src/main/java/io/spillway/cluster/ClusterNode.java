@@ -213,7 +213,7 @@ public final class ClusterNode implements AutoCloseable {
                         dependencies.ticks(), dependencies.random()));
         ExecutorService threads = resources.register(Executors.newVirtualThreadPerTaskExecutor());
         notes = new ReadTracker(dependencies.clock(),
-                new ScannerKeys(directory.stateStore(), directory.levels(), directory::settingsStamp));
+                new ScannerKeys(directory.stateStore(), directory::settingsStamp));
         StoreSettings settings = new StoreSettings(configuration.identity().node(), storage.metachunkBytes(),
                 storage.inlineBytes(), storage.policies(), storage.graces(), storage.longestRetention(), readBuffers,
                 new BlockBuffers(configuration.profile().writeBuffers(), BUFFER_TIMEOUT),

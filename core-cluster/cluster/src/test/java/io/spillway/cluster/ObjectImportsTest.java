@@ -1,6 +1,5 @@
 package io.spillway.cluster;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,8 +37,6 @@ import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.cluster.api.object.SourceHistory;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.chunk.ChunkVolume;
-import io.spillway.cluster.directory.NamespaceCommand;
-import io.spillway.cluster.directory.namespace.NamespaceRestore;
 import io.spillway.cluster.directory.sqlite.DirectoryCounters;
 import io.spillway.cluster.store.AccountAuthoriser;
 import io.spillway.policy.fact.Facts.ElapsedFact;
@@ -264,25 +261,5 @@ class ObjectImportsTest {
             assertThat(node.batchReads().find(BUCKET, wanted).keySet())
                     .isEqualTo(wanted.stream().filter(stored::contains).collect(Collectors.toSet()));
         }
-    }
-
-    @Test
-    void belowLevel26ABatchCommitsEachObjectAlone(@TempDir Path old) throws Exception {
-        try (var empty = NamespaceRestore
-                .open(Files.createDirectory(old.resolve("directory")).resolve("directory.db"))) {
-            empty.commit(0);
-        }
-        node.close();
-        node = NodeOnDisk.in(old).withoutInline().open(new AccountAuthoriser());
-        node.directory().propose(new NamespaceCommand.RaiseLevel(25)).applied();
-        node.store().createContainer(CONTEXT, BUCKET, Optional.empty());
-
-        try (ObjectImports.Batch batch = node.imports().beginBatch(CONTEXT, BUCKET)) {
-            batch.add(CONTEXT, request(), SourceHistory.of(OLD), BytesSource.of(new byte[10]));
-
-            assertThat(node.store().stat(CONTEXT, ObjectRef.current(BUCKET, KEY)).modified()).isEqualTo(OLD);
-            assertThat(batch.commit()).containsExactly(KEY);
-        }
-        assertThat(countChunks()).isOne();
     }
 }

@@ -10,7 +10,6 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.directory.NamespaceCommand.KeepSetting;
 import io.spillway.cluster.directory.Outcome;
@@ -38,9 +37,8 @@ record DeletedRootKeys(SharedState directory) {
         return key.equals(new AccessKey(key.id(), key.secret(), AccountName.DEFAULT));
     }
 
-    /** Releases from format level 25 on ignore the row. */
     void mark(AccessKey key, Cause cause) {
-        if (isLikeRoot(key) && directory.levels().current().isAtLeast(FormatLevel.V25)) {
+        if (isLikeRoot(key)) {
             Outcome.Applied _ = directory.propose(new KeepSetting(row(key), Optional.of(cause.name())))
                     .appliedTo("access key " + key.id(), "changed");
         }

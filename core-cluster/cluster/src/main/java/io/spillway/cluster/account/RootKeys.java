@@ -7,7 +7,6 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.account.DeletedRootKeys.Cause;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.Directory;
 import io.spillway.cluster.directory.NamespaceCommand.KeepSetting;
@@ -49,11 +48,10 @@ public final class RootKeys {
 
     /**
      * Stores the ID of a valid root key, so that its successor can end it even if the file that named it is gone. A
-     * generated key ends no other, so the earlier IDs stay while their keys exist. Releases from format level 25 on
-     * ignore the row.
+     * generated key ends no other, so the earlier IDs stay while their keys exist.
      */
     public void remember(AccessKey root) throws ObjectStoreException.Unavailable {
-        if (listRememberedIds().equals(List.of(root.id())) || !state.levels().current().isAtLeast(FormatLevel.V25)) {
+        if (listRememberedIds().equals(List.of(root.id()))) {
             return;
         }
         directory.awaitCurrent();

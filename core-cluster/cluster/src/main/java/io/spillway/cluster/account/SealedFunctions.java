@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cluster.api.format.FormatFeature;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -80,15 +79,7 @@ public final class SealedFunctions implements FunctionRows, SecretStore {
 
     @Override
     public void awaitWritable(AccountName account) throws ObjectStoreException {
-        awaitWritable(account, "Managing functions");
-    }
-
-    /** @param feature what an error calls the change */
-    public void awaitWritable(AccountName account, String feature) throws ObjectStoreException {
         directory.awaitCurrentSettings();
-        if (!directory.levels().current().isAtLeast(FormatLevel.V24)) {
-            throw new ObjectStoreException.UpgradeUnfinished(feature, FormatLevel.V24.number());
-        }
         Optional<SealedSite> primary = directory.site(account.namespace())
                 .filter(site -> site.role() != SealedSite.Role.WRITES);
         if (primary.isPresent()) {
@@ -130,7 +121,8 @@ public final class SealedFunctions implements FunctionRows, SecretStore {
         }
         Outcome outcome = directory.propose(new ChangeFunctions(account(name),
                 seal(account(name), Map.of(id(name), value)), /* createsAccount= */ true,
-                Optional.of(sealed.orElse("")).filter(_ -> directory.levels().has(FormatFeature.CONDITIONAL_SETTINGS))));
+                Optional.of(sealed.orElse(""))
+                        .filter(_ -> directory.levels().has(FormatFeature.CONDITIONAL_SETTINGS))));
         if (outcome instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
             return false;
         }

@@ -14,7 +14,6 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.access.Authorship;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.state.SecretStore;
@@ -27,7 +26,6 @@ import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.cluster.directory.namespace.IdentityRows;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.keys.MasterKey;
-import io.spillway.policy.access.AccessPolicy;
 
 /**
  * The IAM documents of each account, sealed in the directory, which does not interpret them. Any node may write: a
@@ -124,17 +122,6 @@ public final class SealedIdentities implements SecretStore {
      */
     public boolean write(AccountName account, String revision, Map<String, String> documents)
             throws ObjectStoreException {
-        Optional<String> newKey = documents.values().stream().flatMap(text -> AccessPolicy.keyOfLevel25(text).stream())
-                .findFirst();
-        if (newKey.isPresent()) {
-            directory.levels().require(FormatLevel.V25, "the condition key " + newKey.get());
-        }
-        return store(account, revision, documents);
-    }
-
-    /** Stores documents at any format level, because a secondary must not miss a revocation. */
-    private boolean store(AccountName account, String revision, Map<String, String> documents)
-            throws ObjectStoreException {
         String expected = revision;
         for (Map<String, String> batch : seal(account, documents)) {
             String next = directory.newOperation().value();
@@ -178,24 +165,20 @@ public final class SealedIdentities implements SecretStore {
         }
     }
 
-    /** The decrypted documents of these accounts, for the standby; empty below the format level that has any. */
+    /** The decrypted documents of these accounts, for the standby. */
     public Optional<Map<String, Map<String, String>>> exportDocuments(Predicate<AccountName> accounts) {
-        return isSupported()
-                ? Optional.of(revisions().keySet().stream().filter(accounts)
-                        .collect(Collectors.toMap(AccountName::value,
-                                account -> intactDocuments(account).map(SealedIdentities::withoutAuthors)
-                                        .orElse(WITHHELD))))
-                : Optional.empty();
+        return Optional.of(revisions().keySet().stream().filter(accounts).collect(Collectors.toMap(AccountName::value,
+                account -> intactDocuments(account).map(SealedIdentities::withoutAuthors).orElse(WITHHELD))));
     }
 
-    /** Gives these accounts exactly the documents that the primary has shared, if the format level allows any. */
+    /** Gives these accounts exactly the documents that the primary has shared. */
     public void replaceDocuments(Map<String, Map<String, String>> shared, Predicate<AccountName> accounts)
             throws IOException {
         Set<AccountName> known = new HashSet<>(revisions().keySet());
         shared.keySet().forEach(account -> known.add(new AccountName(account)));
         for (AccountName account : known) {
             Map<String, String> wanted = shared.getOrDefault(account.value(), Map.of());
-            if (isSupported() && accounts.test(account) && !wanted.equals(WITHHELD) && repair(account, wanted)) {
+            if (accounts.test(account) && !wanted.equals(WITHHELD) && repair(account, wanted)) {
                 update(account, stored -> {
                     Map<String, String> changes = new HashMap<>(wanted);
                     stored.keySet().forEach(id -> changes.putIfAbsent(id, ""));
@@ -213,7 +196,7 @@ public final class SealedIdentities implements SecretStore {
         }
         String revision = revision(account).orElse("");
         try {
-            return !revision.equals(DAMAGED) && store(account, revision, wanted)
+            return !revision.equals(DAMAGED) && write(account, revision, wanted)
                     && intactDocuments(account).isPresent();
         } catch (ObjectStoreException e) {
             throw new IOException("the IAM entities of account " + account + " cannot be repaired: " + e.getMessage(),
@@ -221,18 +204,10 @@ public final class SealedIdentities implements SecretStore {
         }
     }
 
-    /** A standby below format level 25 would take these records for entities. */
+    /** The records of authorship are not replicated. */
     private static Map<String, String> withoutAuthors(Map<String, String> documents) {
         documents.keySet().removeIf(id -> id.endsWith(Authorship.SUFFIX));
         return documents;
-    }
-
-    public boolean recordsAuthors() {
-        return directory.levels().current().isAtLeast(FormatLevel.V25);
-    }
-
-    private boolean isSupported() {
-        return directory.levels().current().isAtLeast(FormatLevel.V24);
     }
 
     private void update(AccountName account, UnaryOperator<Map<String, String>> changes) throws IOException {
@@ -241,7 +216,7 @@ public final class SealedIdentities implements SecretStore {
                 awaitCurrent();
                 String revision = directory.stateStore().find(IdentityRows.REVISION_PREFIX + account)
                         .orElse(IdentityRows.NEW_ACCOUNT);
-                if (store(account, revision, changes.apply(documents(account)))) {
+                if (write(account, revision, changes.apply(documents(account)))) {
                     return;
                 }
             }

@@ -9,7 +9,6 @@ import io.spillway.cluster.api.encryption.CipherFormat;
 import io.spillway.cluster.api.encryption.DataKey;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.encryption.KeyService;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.Encryption;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
@@ -53,12 +52,7 @@ public final class ObjectEncryption {
         if (chosen.isEmpty()) {
             return Optional.empty();
         }
-        if (!directory.levels().current().isAtLeast(FormatLevel.V24)) {
-            throw new ObjectStoreException.UpgradeUnfinished("server-side encryption", FormatLevel.V24.number());
-        }
-        CipherFormat format = directory.levels().current().isAtLeast(CipherFormat.GCM.level())
-                ? CipherFormat.GCM
-                : CipherFormat.CTR;
+        CipherFormat format = CipherFormat.GCM;
         Encryption encryption = chosen.get();
         Envelope.KeyHolder holder;
         DataKey key;

@@ -11,8 +11,7 @@ import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.cluster.salvage.SalvageStatus.State;
 
 /**
- * A salvage or discard as a job. Format 24 has neither pause nor cancellation, so both are stored as failures with a
- * known text.
+ * A salvage or discard as a job. A pause and a cancellation are stored as failures with a known text.
  */
 public record SalvageJob(SalvageStatus status) implements StoredJob<SalvageJob> {
     static final RowCodec<SalvageJob> ROWS = RowLayout.SALVAGE

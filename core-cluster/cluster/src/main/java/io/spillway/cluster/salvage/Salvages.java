@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.cluster.api.account.Usage;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.job.JobAction;
 import io.spillway.cluster.api.job.JobRefusedException;
 import io.spillway.cluster.api.job.JobRun;
@@ -108,7 +107,6 @@ public final class Salvages extends JobRunner<SalvageJob> {
     }
 
     private ContainerEntry requireIdle(ContainerName bucket) throws ObjectStoreException, JobRefusedException {
-        directory.levels().require(FormatLevel.V24, "salvage");
         // The command may be repeated for a salvage that continues by itself, for example to force it.
         Optional<SalvageJob> running = list().stream().filter(
                 job -> job.state().isActive() && (!job.id().equals(bucket.value()) || commandOf(job).isPresent()))

@@ -98,7 +98,6 @@ final class BodyWriter {
         if (announced > options.limit()) {
             throw new ObjectStoreException.TooLarge("a body of " + announced + " bytes", options.limit());
         }
-        node.requireStorable(options.checksums());
         RunningChecksums checksums = new RunningChecksums(options.checksums());
         // The client's checksums cover the plaintext, and those of the blocks the ciphertext.
         ObjectSource stored = options.key().isEmpty()

@@ -8,7 +8,6 @@ import java.util.Optional;
 import io.spillway.cluster.api.access.Authorship;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.event.NotificationRule;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.Namespaces;
@@ -241,8 +240,7 @@ abstract class ClusterContainers implements Containers {
     /** Returns the record of who wrote a document, if it can grant access and a client changes it. */
     private Optional<Authorship> authorsAfter(RequestContext context, Map<String, String> stored, String kind,
             String document) {
-        if (!Authorship.BUCKET_KINDS.contains(kind) || !directory.levels().current().isAtLeast(FormatLevel.V25)
-                || document.equals(stored.getOrDefault(kind, ""))
+        if (!Authorship.BUCKET_KINDS.contains(kind) || document.equals(stored.getOrDefault(kind, ""))
                 || !(context.principal() instanceof RequestContext.Principal.AccountPrincipal caller)) {
             return Optional.empty();
         }

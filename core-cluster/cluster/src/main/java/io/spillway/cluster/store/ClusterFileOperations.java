@@ -15,7 +15,6 @@ import java.util.function.Supplier;
 
 import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.encryption.Envelope;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
@@ -175,10 +174,6 @@ final class ClusterFileOperations implements FileOperations {
         ContainerEntry container = access.resolveAndAuthorise(context.withRequiredPermissions("s3:DeleteObject"),
                 Action.DELETE_OBJECT,
                 ObjectRef.current(source.container(), source.key())).container();
-        if (!node.directory().levels().current().isAtLeast(FormatLevel.V24)) {
-            throw new ObjectStoreException.CopyRequired(
-                    "moves are off until the operator runs spillway cluster upgrade finish");
-        }
         return (commit, copied) -> new ObjectCommand.MoveObject(commit,
                 new ObjectCommand.DeleteObject(container.ref(), source.key(), Optional.empty(),
                         new WriteCondition.IfVersion(copied), node.newVersion(), commit.graces()));
@@ -310,8 +305,6 @@ final class ClusterFileOperations implements FileOperations {
             case Outcome.Refused(Refusal.ConditionFailed _) -> false;
             case Outcome.Refused(Refusal.VersionStays _) -> throw new ObjectStoreException.CopyRequired(
                     "bucket " + container.name() + " keeps versions, which cannot change");
-            case Outcome.Refused(Refusal.LevelTooLow _) -> throw new ObjectStoreException.CopyRequired(
-                    "changes in place are off until the operator runs spillway cluster upgrade finish");
             case Outcome other -> {
                 Proposals.requireApplied(other, CommandSubject.of(container.name()));
                 yield true;

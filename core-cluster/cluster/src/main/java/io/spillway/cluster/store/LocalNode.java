@@ -5,19 +5,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VersionId;
-import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectLock.DefaultRetention;
 import io.spillway.cluster.api.object.ObjectLock.Retention;
@@ -123,14 +120,6 @@ public record LocalNode(StoreSettings settings, Directory directory, Conscience 
     ByteBuffer borrowWriteBuffer() throws ObjectStoreException.Unavailable {
         return settings.writeBuffers().borrow().orElseThrow(() -> new ObjectStoreException.Unavailable(
                 "too many writes are running on this node", Duration.ofSeconds(1)));
-    }
-
-    void requireStorable(Set<ChecksumAlgorithm> checksums) throws ObjectStoreException.UpgradeUnfinished {
-        for (ChecksumAlgorithm algorithm : checksums) {
-            if (algorithm.needsLevel24()) {
-                directory.levels().require(FormatLevel.V24, "The checksum algorithm " + algorithm);
-            }
-        }
     }
 
     /** Whether an object of this length stays in its bucket's file, which must have as many copies as its policy. */

@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.ErasureCode;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.ChunkId;
@@ -87,9 +86,7 @@ final class MetachunkWriter implements AutoCloseable {
     static MetachunkWriter open(LocalNode node, StoragePolicy named, long length, ChunkVolume.Urgency urgency)
             throws ObjectStoreException {
         StoragePolicy copies = named.asCopies(node.conscience().nodeCount());
-        StoragePolicy policy = node.directory().levels().current().isAtLeast(FormatLevel.V24)
-                ? named.forLength(length, node.conscience().nodeCount())
-                : copies;
+        StoragePolicy policy = named.forLength(length, node.conscience().nodeCount());
         Optional<ErasureCode> code = policy.security().code();
         Set<VolumeId> avoided = new HashSet<>();
         boolean mayEncode = code.isPresent();
@@ -126,7 +123,6 @@ final class MetachunkWriter implements AutoCloseable {
         if (security instanceof DataSecurity.Erasure(ErasureCode code)) {
             encoder = new StripeEncoder<>(code, node.settings().stripeBuffers(),
                     (fragment, cell) -> send(output -> output.index == fragment, cell));
-
         }
         volumes.forEach(volume -> outputs
                 .add(new ChunkOutput(outputs.size(), volume, ChunkIdGenerator.nextId(node.clock().millis(),

@@ -15,7 +15,6 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal;
@@ -108,11 +107,7 @@ public final class ReadTracker {
     /** Writes the buffered statistics, and drops any that the directory rejects. */
     public synchronized void flush(Directory directory) {
         flushLastReads(directory);
-        drain(counts, (container, notes) -> {
-            if (directory.levels().current().isAtLeast(FormatLevel.V25)) {
-                directory.propose(new TieringCommand.CountReads(container, notes));
-            }
-        });
+        drain(counts, (container, notes) -> directory.propose(new TieringCommand.CountReads(container, notes)));
     }
 
     private static <T> void drain(Map<VersionKey, T> notes, BiConsumer<ContainerRef, List<T>> write) {

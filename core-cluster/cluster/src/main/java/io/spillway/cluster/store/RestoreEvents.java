@@ -9,7 +9,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.event.ObjectEvent;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
@@ -92,9 +91,8 @@ public final class RestoreEvents {
 
     private boolean hasMatchingRule(ContainerEntry bucket, ObjectVersion version, ObjectEvent event)
             throws ObjectStoreException {
-        return node.directory().levels().current().isAtLeast(FormatLevel.V25)
-                && node.directory().notificationRules(bucket.ref()).stream()
-                        .anyMatch(rule -> rule.matches(event, version.key()));
+        return node.directory().notificationRules(bucket.ref()).stream()
+                .anyMatch(rule -> rule.matches(event, version.key()));
     }
 
     /** Raises the event of each restore that is complete, at least once. Run it on the leader. */

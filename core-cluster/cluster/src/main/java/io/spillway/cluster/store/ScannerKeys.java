@@ -3,8 +3,6 @@ package io.spillway.cluster.store;
 import java.util.Set;
 import java.util.function.Supplier;
 
-import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.StateStore;
@@ -20,21 +18,18 @@ public final class ScannerKeys {
     private static final Logger LOG = LoggerFactory.getLogger(ScannerKeys.class);
 
     private final StateStore stateStore;
-    private final FormatLevels levels;
     private final Supplier<Object> stamp;
     private volatile Cached cached = new Cached(new Object(), Set.of());
 
     private record Cached(Object stamp, Set<String> ids) {}
 
     /** @param stamp is replaced whenever a setting has changed, on any node */
-    public ScannerKeys(StateStore stateStore, FormatLevels levels, Supplier<Object> stamp) {
+    public ScannerKeys(StateStore stateStore, Supplier<Object> stamp) {
         this.stamp = stamp;
         this.stateStore = stateStore;
-        this.levels = levels;
     }
 
     public void markAsScanner(AccountName account, String id) throws ObjectStoreException {
-        levels.require(FormatLevel.V25, "marking a key as a scanner");
         stateStore.save(row(account, id), id);
     }
 

@@ -9,7 +9,6 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.encryption.Envelope;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
@@ -134,10 +133,9 @@ final class UploadCompletion {
         List<Checksum> checksums = upload.checksum()
                 .flatMap(algorithm -> PartChecksums.of(algorithm, upload.kind(), parts)).stream().toList();
         ObjectAttributes attributes = checksums.isEmpty()
-                || !node.directory().levels().current().isAtLeast(FormatLevel.V24)
-                        ? Initiator.removeFrom(upload.attributes())
-                        : StoredPartChecksums.add(Initiator.removeFrom(upload.attributes()),
-                                parts.stream().flatMap(part -> part.checksums().stream()).toList());
+                ? Initiator.removeFrom(upload.attributes())
+                : StoredPartChecksums.add(Initiator.removeFrom(upload.attributes()),
+                        parts.stream().flatMap(part -> part.checksums().stream()).toList());
         return new ObjectHead(upload.key(), parts.stream().mapToLong(PartStat::size).sum(), PartChecksums.etag(parts),
                 attributes, upload.tags(), checksums, upload.storagePolicy(),
                 parts.stream().map(PartStat::size).toList());

@@ -11,7 +11,6 @@ import java.util.function.Supplier;
 
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.encryption.Envelope;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.Checksum;
@@ -86,13 +85,11 @@ final class Uploads implements MultipartUploads {
         filters.get().requireUnfiltered(context, container.account(), request, OptionalLong.empty());
         StoragePolicies.NamedPolicy policy = node.choosePolicy(container, request.storagePolicy());
         node.requireRetentionWithinLimit(request.lock().retention());
-        node.requireStorable(request.checksums());
         UploadId id = new UploadId(node.newVersion().value());
         ObjectAttributes attributes = Envelope.replace(
                 access.stored(container).ofNewUpload(context, request.attributes()),
                 encryption.newKey(container, context.encryption()).map(BodyKey::envelope));
-        if (context.principal() instanceof RequestContext.Principal.AccountPrincipal caller
-                && node.directory().levels().current().isAtLeast(FormatLevel.V25)) {
+        if (context.principal() instanceof RequestContext.Principal.AccountPrincipal caller) {
             attributes = attributes.withSystem(Initiator.NAME, Optional.of(Initiator.of(caller).encode()));
         }
         UploadHead head = new UploadHead(request.key(), attributes, request.tags(),

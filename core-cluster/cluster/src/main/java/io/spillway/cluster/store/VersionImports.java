@@ -14,7 +14,6 @@ import java.util.Set;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.format.FormatFeature;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.imports.DirectObject;
 import io.spillway.cluster.api.imports.DirectPack;
 import io.spillway.cluster.api.imports.ObjectImports;
@@ -149,11 +148,7 @@ final class VersionImports implements ObjectImports {
         return new ImportObject(new CommitObject(write.container().ref(), write.id(), object.version(), object.head(),
                 write.unstaged(), object.condition(), node.settings().graces()),
                 clampTime(object.history().lastModified()),
-                object.history().lastRead().filter(_ -> hasLevel(FormatLevel.V25)).map(this::clampTime));
-    }
-
-    private boolean hasLevel(FormatLevel level) {
-        return directory.levels().current().isAtLeast(level);
+                object.history().lastRead().map(this::clampTime));
     }
 
     private ObjectStat commitSingle(RequestContext context, UncommittedVersion object) throws ObjectStoreException {
@@ -209,7 +204,7 @@ final class VersionImports implements ObjectImports {
             if (object.head().size() > 0) {
                 placeable.add(object.head().storagePolicy());
             }
-            if (write.isStaged() || !hasLevel(FormatLevel.V26)) {
+            if (write.isStaged()) {
                 stored.add(commitSingle(context, object).ref().key());
             } else {
                 waiting.add(object);

@@ -10,7 +10,6 @@ import java.util.function.Function;
 import io.spillway.cluster.access.StoredAccess;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.encryption.Envelope;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.ImportedAttributes;
@@ -67,9 +66,7 @@ final class VersionWrites {
         ContainerEntry container = access.authorisePut(context, request.container(), request.key());
         Optional<ObjectFilters.WriteFilter> filter = reads.filters().onWrite(context, container.account(), request,
                 source.length());
-        Origin.Way way = source.isForm() && directory.levels().current().isAtLeast(FormatLevel.V25)
-                ? Origin.Way.FORM
-                : Origin.Way.DIRECT;
+        Origin.Way way = source.isForm() ? Origin.Way.FORM : Origin.Way.DIRECT;
         return filter.isPresent()
                 ? filter.get().apply(source, (accepted, body) -> write(context, way, container, accepted, body))
                 : write(context, way, container, request, source);

@@ -8,7 +8,6 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.encryption.Envelope;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
@@ -60,7 +59,6 @@ public final class EncryptionJob {
     /** Runs after each start of the node, and then daily. */
     public synchronized void runIfDue() throws InterruptedException {
         if (!clock.instant().isBefore(nextRunAt) && directory.isLeader()
-                && directory.levels().current().isAtLeast(FormatLevel.V24)
                 && job.run("plaintext", new Pass())) {
             nextRunAt = clock.instant().plus(RUN_INTERVAL);
         }
@@ -134,5 +132,4 @@ public final class EncryptionJob {
         return directory.candidates().findVersion(container, version.head().key(), version.version())
                 .filter(found -> found.local() && found.tieredTo().isEmpty()).isPresent();
     }
-
 }

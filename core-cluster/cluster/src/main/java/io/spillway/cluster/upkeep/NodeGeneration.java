@@ -11,7 +11,6 @@ import java.util.Optional;
 import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.file.FileTrees;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.state.RowCodec;
@@ -51,9 +50,6 @@ public final class NodeGeneration {
 
     /** Compares the two counts and raises them. Returns whether this node's chunks have to be checked. */
     public boolean advance() throws IOException {
-        if (!directory.levels().current().isAtLeast(FormatLevel.V26)) {
-            return false;
-        }
         long own = readFile();
         long free = conscience.localVolumes().stream().mapToLong(volume -> volume.status().freeBytes()).sum();
         try {

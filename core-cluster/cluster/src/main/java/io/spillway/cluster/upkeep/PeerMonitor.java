@@ -23,7 +23,6 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.account.ClientActivity;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.Location.ChunkId;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.NodeId;
@@ -63,10 +62,7 @@ public final class PeerMonitor implements AutoCloseable {
     public static final String LEADER_PROBE_PATH = "/for-leader";
     private static final String UNREACHED = "unreached";
     private static final String IN_USE = "in-use";
-    /**
-     * Precedes the status of a node that is copying the root's metadata. It is sent only to callers that ask with
-     * {@link #ASKS_COPYING}, because earlier releases cannot parse it. They ignore the parameter.
-     */
+    /** Precedes the status of a node that is copying the root's metadata, if the request has {@link #ASKS_COPYING}. */
     private static final String COPYING_LINE = "copying\n";
     private static final String ASKS_COPYING = "copying";
     /** Begins the first line of the status if it is asked for, and names the groups in which the node is stalled. */
@@ -158,9 +154,9 @@ public final class PeerMonitor implements AutoCloseable {
         }
     }
 
-    /** Whether a round probes only some nodes. Format 23 nodes pass no news on. */
+    /** Whether a round probes only some nodes. */
     private boolean usesGossip() {
-        return peers.size() > PROBES_PER_ROUND && directory.levels().current().isAtLeast(FormatLevel.V24);
+        return peers.size() > PROBES_PER_ROUND;
     }
 
     private Set<NodeId> nextProbes() {

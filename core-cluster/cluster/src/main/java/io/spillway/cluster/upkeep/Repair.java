@@ -13,7 +13,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.NodeId;
@@ -275,8 +274,7 @@ public final class Repair implements AutoCloseable {
 
     /** Builds the reverse directory of upgraded and restored buckets. Only the leader calls it. */
     public void indexBuckets() {
-        if (lastPass.count(UNINDEXED_BUCKETS_COUNTER) == 0
-                || !directory.levels().current().isAtLeast(FormatLevel.V24)) {
+        if (lastPass.count(UNINDEXED_BUCKETS_COUNTER) == 0) {
             return;
         }
         for (ContainerRef container : Job.containers(directory)) {

@@ -10,7 +10,6 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.ErasureCode;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.location.Location.Fragment;
@@ -52,9 +51,7 @@ record RepairPlanner(ChunkDirectory directory, Conscience conscience, StoragePol
     }
 
     private Optional<StoragePolicy> assignedPolicy(Optional<StoragePolicyName> name, long length) {
-        return name.flatMap(policies::find).map(policy -> directory.levels().current().isAtLeast(FormatLevel.V24)
-                ? policy.forLength(length, conscience.nodeCount())
-                : policy.asCopies(conscience.nodeCount()));
+        return name.flatMap(policies::find).map(policy -> policy.forLength(length, conscience.nodeCount()));
     }
 
     /** @param minReplicas the minimum replica count, unless a rule has assigned the object a storage policy */

@@ -3,7 +3,6 @@ package io.spillway.cluster.store;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Instant;
@@ -26,6 +25,7 @@ import javax.crypto.spec.SecretKeySpec;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.NodeOnDisk;
 import io.spillway.cluster.api.encryption.CipherFormat;
+import io.spillway.cluster.api.encryption.DataKey;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.AccountName;
@@ -37,6 +37,7 @@ import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.Encryption;
 import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.cluster.api.object.MultipartUploads;
+import io.spillway.cluster.api.object.MultipartUploads.UploadId;
 import io.spillway.cluster.api.object.MultipartUploads.UploadRef;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
@@ -49,9 +50,10 @@ import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal;
-import io.spillway.cluster.directory.NamespaceCommand;
+import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.directory.ContainerRows.UploadHead;
+import io.spillway.cluster.directory.ObjectCommand;
 import io.spillway.cluster.directory.ObjectHead;
-import io.spillway.cluster.directory.namespace.NamespaceRestore;
 import io.spillway.cluster.encryption.EncryptionSettings;
 import io.spillway.cluster.encryption.ObjectEncryption;
 import io.spillway.cluster.upkeep.ChunkScrubber;
@@ -80,22 +82,12 @@ class EncryptedObjectsTest {
     @TempDir
     static Path folder;
     private static ClusterNode node;
-    private static ObjectStat oldObject;
-    private static UploadRef oldUpload;
 
     @BeforeAll
-    static void writeAtLevel24AndUpgrade() throws Exception {
+    static void open() throws Exception {
         new Random(1).nextBytes(TEXT);
-        try (NamespaceRestore level23 = NamespaceRestore
-                .open(Files.createDirectory(folder.resolve("directory")).resolve("directory.db"))) {
-            level23.commit(0);
-        }
         node = NodeOnDisk.in(folder).open(new AccountAuthoriser());
-        node.directory().propose(new NamespaceCommand.RaiseLevel(24)).applied();
         node.store().createContainer(CONTEXT, BUCKET, Optional.empty());
-        oldObject = put("old", 40_000);
-        oldUpload = begin("old-parts");
-        node.directory().propose(new NamespaceCommand.RaiseLevel(25)).applied();
     }
 
     @AfterAll
@@ -140,13 +132,16 @@ class EncryptedObjectsTest {
     }
 
     @Test
-    void objectsAndUploadsOfLevel24KeepTheirFormat() throws Exception {
+    void objectsAndUploadsInCounterModeKeepTheirFormat() throws Exception {
+        DataKey key = DataKey.generate(KEY.orElseThrow(), CipherFormat.CTR.keyBytes());
+        var old = new Envelope(CipherFormat.CTR, Encryption.CUSTOMER, Envelope.KeyHolder.CUSTOMER, key.wrapped(), "");
         Cipher ctr = Cipher.getInstance("AES/CTR/NoPadding");
-        ctr.init(Cipher.DECRYPT_MODE, dataKey(oldObject), new IvParameterSpec(new byte[16]));
-        assertThat(ctr.doFinal(stored(oldObject))).isEqualTo(text(0, 40_000));
-        assertRange(oldObject, 17_001, 40_000, 1000);
+        ctr.init(Cipher.ENCRYPT_MODE, key.key(), new IvParameterSpec(new byte[16]));
+        ObjectStat object = forge(old, ctr.doFinal(text(0, 40_000)), 40_000);
+        assertRange(object, 0, 40_000, 30_000);
+        assertRange(object, 17_001, 40_000, 1000);
 
-        ObjectStat parts = complete(oldUpload, PART, TEXT.length);
+        ObjectStat parts = complete(beginWith(old, "old-parts"), PART, TEXT.length);
         ctr.init(Cipher.DECRYPT_MODE, dataKey(parts),
                 new IvParameterSpec(
                         Arrays.copyOf(Base64.getDecoder().decode(envelope(parts).nonces().substring(12)), 16)));
@@ -220,6 +215,16 @@ class EncryptedObjectsTest {
     private static UploadRef begin(String key) throws Exception {
         return new UploadRef(BUCKET, new ObjectKey(key),
                 node.store().createUpload(CONTEXT, request(key), Checksum.Kind.COMPOSITE));
+    }
+
+    /** Begins an upload with a given envelope, which no request can choose. */
+    private static UploadRef beginWith(Envelope envelope, String key) throws Exception {
+        var upload = new UploadRef(BUCKET, new ObjectKey(key), new UploadId("a".repeat(32)));
+        var head = new UploadHead(upload.key(), Envelope.replace(ObjectAttributes.NONE, Optional.of(envelope)),
+                Tags.NONE, Optional.empty(), Checksum.Kind.COMPOSITE, NodeOnDisk.SINGLE, WriteCondition.ALWAYS);
+        node.directory().propose(new ObjectCommand.BeginUpload(
+                node.directory().findContainer(BUCKET).orElseThrow().ref(), upload.id(), head)).applied();
+        return upload;
     }
 
     private static ObjectStat complete(UploadRef upload, int... ends) throws Exception {

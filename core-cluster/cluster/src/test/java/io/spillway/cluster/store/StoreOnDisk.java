@@ -77,7 +77,7 @@ final class StoreOnDisk implements AutoCloseable {
                         clock, new SecureRandom()),
                 authoriser,
                 new ReadTracker(clock,
-                        new ScannerKeys(new StateStore.InMemoryStateStore(), directory.levels(), Object::new)),
+                        new ScannerKeys(new StateStore.InMemoryStateStore(), Object::new)),
                 new ObjectEncryption(directory, EncryptionSettings.NONE));
     }
 

@@ -107,7 +107,7 @@ public final class Batches extends JobRunner<Batch> {
         return Json.read(fields.put("state", state.name()).toString(), Batch.class);
     }
 
-    /** Format 24 has no pause. It reads a paused batch as ready, and starts it at its checkpoint. */
+    /** A paused batch is stored as a ready one with the field {@code paused}. */
     private static String encode(Batch batch) {
         ObjectNode fields = Json.read(Json.write(batch), ObjectNode.class);
         fields.remove("waitingFor");

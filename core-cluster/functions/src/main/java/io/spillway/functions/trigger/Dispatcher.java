@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 /**
  * Runs an invocation on the node with the best score per running call, among those that hold the object's bytes if any
- * is healthy. If that node is silent or refuses, as one of an older release does, the invocation runs here.
+ * is healthy. If that node is silent or refuses, the invocation runs here.
  */
 public final class Dispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);

@@ -12,8 +12,6 @@ import io.spillway.cluster.api.account.AccessKeys;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.account.Secret;
-import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.state.RowCodec;
@@ -39,7 +37,6 @@ public final class ShareLinks {
     private static final int MAX_PRUNED_PER_ADD = 4;
 
     private final StateStore stateStore;
-    private final FormatLevels levels;
     private final EntityStore barrier;
     private final SecureRandom random;
     private final InstantSource clock;
@@ -47,10 +44,8 @@ public final class ShareLinks {
     /** @param account and {@code accessKeyId} are the signer's */
     public record Link(String id, String bucket, String key, String account, String accessKeyId, Instant expires) {}
 
-    public ShareLinks(StateStore stateStore, FormatLevels levels, EntityStore barrier, SecureRandom random,
-            InstantSource clock) {
+    public ShareLinks(StateStore stateStore, EntityStore barrier, SecureRandom random, InstantSource clock) {
         this.stateStore = stateStore;
-        this.levels = levels;
         this.barrier = barrier;
         this.random = random;
         this.clock = clock;
@@ -63,7 +58,6 @@ public final class ShareLinks {
     }
 
     public synchronized void add(Link link) throws IamException, ObjectStoreException {
-        levels.require(FormatLevel.V25, "a revocable share link");
         List<Link> stored = stored();
         if (stored.stream().filter(other -> isValid(other) && other.account.equals(link.account))
                 .count() >= MAX_PER_ACCOUNT) {

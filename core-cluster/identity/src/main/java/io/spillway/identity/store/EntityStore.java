@@ -103,9 +103,7 @@ public final class EntityStore {
         boolean revokes = growth <= MINOR_GROWTH
                 && account.byId(entity.id()).filter(old -> !old.keys().equals(entity.keys())).isPresent();
         EntityAuthors former = account.authors(entity);
-        EntityAuthors authors = documents.recordsAuthors()
-                ? former.after(account.byId(entity.id()), entity, author, now)
-                : former;
+        EntityAuthors authors = former.after(account.byId(entity.id()), entity, author, now);
         int authorBytes = bytes(authors.encode());
         int totalGrowth = growth + authorBytes - bytes(former.encode());
         try {
@@ -156,9 +154,7 @@ public final class EntityStore {
     /** The entity comes first: if a large revocation is interrupted, what is left still has its record. */
     private Map<String, String> rows(String id, String document, EntityAuthors authors) {
         Map<String, String> rows = new LinkedHashMap<>(Map.of(id, document));
-        if (documents.recordsAuthors()) {
-            rows.put(id + Authorship.SUFFIX, authors.encode());
-        }
+        rows.put(id + Authorship.SUFFIX, authors.encode());
         return rows;
     }
 
@@ -175,8 +171,6 @@ public final class EntityStore {
         requirePrimarySite(account.name());
         try {
             return documents.write(account.name(), account.revision(), rows);
-        } catch (ObjectStoreException.UpgradeUnfinished e) {
-            throw new IamException(Code.INVALID_ACTION, String.valueOf(e.getMessage()));
         } catch (ObjectStoreException e) {
             throw new IamException(Code.UNAVAILABLE, String.valueOf(e.getMessage()));
         }

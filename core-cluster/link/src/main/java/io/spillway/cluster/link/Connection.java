@@ -27,14 +27,12 @@ import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestEncoder;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseDecoder;
-import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.ssl.SslContext;
@@ -212,7 +210,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         } else if (message instanceof HttpResponse head) {
             InboundBody next = new InboundBody(channel, timeout);
             body = next;
-            staysOpen = keepsAlive(head);
+            staysOpen = HttpUtil.isKeepAlive(head);
             if (current != null) {
                 current.close();
             }
@@ -222,13 +220,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
         } else if (current != null) {
             current.offer((HttpContent) message);
         }
-    }
-
-    /** A format 25 server may close after a refusal without saying so. Later servers always send "Connection". */
-    private static boolean keepsAlive(HttpResponse head) {
-        return head.status().codeClass() == HttpStatusClass.SUCCESS
-                ? HttpUtil.isKeepAlive(head)
-                : head.headers().contains(HttpHeaderNames.CONNECTION, HttpHeaderValues.KEEP_ALIVE, true);
     }
 
     /** Whether the other node keeps the connection open after its last response. */

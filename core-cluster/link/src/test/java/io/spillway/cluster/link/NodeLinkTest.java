@@ -164,7 +164,6 @@ class NodeLinkTest {
         }
     }
 
-    /** A format 25 client ignores the header. It repeats its next call only if no part of a response has arrived. */
     @Test
     void aConnectionThatWillCloseSaysSoAndServesNoFurtherRequest() throws IOException {
         assertThat(exchange(jdkTls(second.keyManager()),
@@ -209,10 +208,9 @@ class NodeLinkTest {
         }
     }
 
-    /** A format 25 server may close the connection after a refusal without saying so. */
     @ParameterizedTest
-    @CsvSource({"200 OK, Connection: close, 2", "409 Conflict, Connection: close, 2", "409 Conflict, Format: 24, 2",
-            "200 OK, Format: 24, 1", "409 Conflict, Connection: keep-alive, 1"})
+    @CsvSource({"200 OK, Connection: close, 2", "409 Conflict, Connection: close, 2",
+            "200 OK, Connection: keep-alive, 1", "409 Conflict, Connection: keep-alive, 1"})
     void onlyAConnectionThatStaysOpenIsReused(String status, String header, int connections) throws IOException {
         byte[] response = ("HTTP/1.1 " + status + "\r\n" + header + "\r\nContent-Length: 0\r\n\r\n")
                 .getBytes(StandardCharsets.US_ASCII);
@@ -413,7 +411,7 @@ class NodeLinkTest {
         assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
     }
 
-    /** Format 23 nodes call with the JDK's TLS, which resumes its session on later connections. */
+    /** The JDK's TLS client resumes its session on later connections. */
     @Test
     void aJdkClientIsKnownOnEveryConnection() throws IOException {
         SSLContext tls = jdkTls(second.keyManager());

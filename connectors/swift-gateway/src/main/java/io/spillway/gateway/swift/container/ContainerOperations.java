@@ -91,9 +91,6 @@ public final class ContainerOperations {
         for (ContainerName bucket : ContainerName.isLegal(name)
                 ? List.of(call.path().account().namespace().bucket(name), derived)
                 : List.of(derived)) {
-            if (bucket.equals(derived)) {
-                directory.requireUpgraded(call.path().account(), "A container name that is not a free bucket name");
-            }
             try {
                 store.createContainer(call.needing("s3:CreateBucket"), bucket, Optional.empty());
                 permitPublicAcls(call, bucket);
@@ -113,7 +110,7 @@ public final class ContainerOperations {
             store.configure(call.needing("s3:PutBucketPublicAccessBlock"), bucket, BucketAccess.PUBLIC_ACCESS,
                     Optional.of(BucketAccess
                             .encode(Set.of(BucketAccess.Block.BlockPublicAcls, BucketAccess.Block.IgnorePublicAcls))));
-        } catch (ObjectStoreException.AccessDenied | ObjectStoreException.UpgradeUnfinished _) {
+        } catch (ObjectStoreException.AccessDenied _) {
             // The bucket keeps the full block.
         }
     }

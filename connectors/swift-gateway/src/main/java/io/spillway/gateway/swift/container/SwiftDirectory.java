@@ -27,7 +27,4 @@ public interface SwiftDirectory {
 
     /** Asks the store's authoriser about an action that happens later, or after other steps. */
     void authorise(RequestContext context, Action action, ObjectRef object) throws ObjectStoreException;
-
-    /** Refuses a feature that format 23 would misread, until the upgrade is finished. */
-    void requireUpgraded(AccountName account, String feature) throws ObjectStoreException;
 }

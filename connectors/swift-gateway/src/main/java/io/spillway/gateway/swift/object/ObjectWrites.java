@@ -145,7 +145,6 @@ public final class ObjectWrites {
     private void checkManifest(SwiftCall call, ObjectRef ref, Manifest manifest)
             throws SwiftException, ObjectStoreException {
         directory.authorise(call.needing("s3:PutObject"), Action.WRITE_OBJECT, ref);
-        directory.requireUpgraded(call.path().account(), "A Swift large object");
         if (store.objectLock(call.systemContext(), ref.container()).isPresent()) {
             throw new SwiftException(409,
                     "Object lock cannot protect segments; use a single PUT or an S3 multipart upload");

@@ -8,7 +8,7 @@ import java.util.Map;
 import io.spillway.cluster.api.digest.Digests;
 
 /**
- * Who wrote a value that grants access, from format level 25. The record is stored beside the value.
+ * Who wrote a value that grants access. The record is stored beside the value.
  *
  * @param digest of the value that {@code last} wrote, so that a value written without a record is credited to nobody
  * @param earlier the authors of former values, since an edit may have kept what they wrote

@@ -132,7 +132,7 @@ public interface ChangeLog {
             /** A version's access control list changed, or the change time of its imported file. */
             ACL,
             /**
-             * A RestoreObject request was accepted, or is complete. From format level 25, for notification rules only.
+             * A RestoreObject request was accepted, or is complete. Only notification rules see this event.
              */
             RESTORING,
             RESTORED

@@ -45,7 +45,7 @@ public record Origin(String by, Way way, Optional<Request> request) {
         UPLOAD,
         /** A policy or lifecycle rule made the change. */
         RULE,
-        /** A browser posted the object in a form. Needs format level 25. */
+        /** A browser posted the object in a form. */
         FORM
     }
 }

@@ -9,7 +9,7 @@ import io.spillway.cluster.api.format.FormatLevel;
  * docs/internals/formats/server-side-encryption.md.
  */
 public enum CipherFormat {
-    /** AES-CTR keeps the length, and authenticates nothing. */
+    /** AES-CTR keeps the length, and authenticates nothing. No new object or upload gets this format. */
     CTR("1", FormatLevel.V24, DataKey.BYTES, 0),
     /** AES-GCM appends an authentication tag to each block. */
     GCM("2", FormatLevel.V25, 2 * DataKey.BYTES, 16);

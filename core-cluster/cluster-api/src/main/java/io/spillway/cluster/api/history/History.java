@@ -14,7 +14,7 @@ import io.spillway.cluster.api.transition.Intent.Generation;
 
 /**
  * What clients have overwritten or deleted. Those versions are set aside with their bytes, where no client can reach
- * them and no quota counts them, and each change of a key is logged. Needs format level 25.
+ * them and no quota counts them, and each change of a key is logged.
  */
 public interface History {
     /** A shorter history takes effect only after this time, so that a mistake in a policy can be corrected. */
@@ -128,10 +128,10 @@ public interface History {
         }
     }
 
-    /** What a job has changed, counted in the same commits as the changes. Nothing is counted below format level 26. */
+    /** What a job has changed, counted in the same commits as the changes. */
     Changed changedBy(ContainerRef bucket, String job, long position) throws ObjectStoreException;
 
-    /** Moves changes back that a fast clock has dated in the future. It does nothing below format level 26. */
+    /** Moves changes back that a fast clock has dated in the future. */
     void correctTimes(ContainerRef bucket) throws ObjectStoreException;
 
     /** Two moments between which the times of changes are estimates, because the clock was wrong. */
@@ -184,10 +184,7 @@ public interface History {
         public static final Waves NONE = new Waves(Optional.empty(), Instant.EPOCH);
     }
 
-    /**
-     * Returns the stored waves of mass changes. Empty below format level 26, which {@link #recordWave} and
-     * {@link #dismissWave} need.
-     */
+    /** Returns the stored waves of mass changes. */
     Optional<Waves> waves(ContainerRef bucket) throws ObjectStoreException;
 
     /** Stores a wave of mass changes in place of the open one, unless its start has been dismissed. */

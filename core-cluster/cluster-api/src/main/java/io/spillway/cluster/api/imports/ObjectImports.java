@@ -20,8 +20,7 @@ import io.spillway.cluster.api.object.SourceHistory;
 /**
  * Writes that keep the history of another system. Versions of a key are ordered by their arrival, whatever their times,
  * so the oldest goes first. Policies and lifecycle rules see the true age at once. Quotas, permissions, events,
- * durability and errors are those of {@link ObjectWriter}; the writes throw
- * {@link ObjectStoreException.UpgradeUnfinished} below format level 24.
+ * durability and errors are those of {@link ObjectWriter}.
  */
 public interface ObjectImports {
     /** Stands for the access key in an import's requests. Background work yields to clients, but not to imports. */
@@ -39,8 +38,8 @@ public interface ObjectImports {
             ObjectSource source) throws ObjectStoreException, IOException;
 
     /**
-     * Stores a new current version only in a target, which needs format level 26 and no local space. The version has no
-     * lock or parts, and its source must know its length, which is not zero.
+     * Stores a new current version only in a target, which needs no local space. The version has no lock or parts, and
+     * its source must know its length, which is not zero.
      *
      * @param source is read first, for the checksums
      * @param again yields the same bytes for the upload
@@ -53,9 +52,8 @@ public interface ObjectImports {
     Batch beginBatch(RequestContext context, ContainerName container) throws ObjectStoreException;
 
     /**
-     * Begins a batch whose objects are stored only in a pack, which needs format level 26. It takes objects
-     * without locks or parts, from sources that know their length and announce no checksum. Below level 27, it takes
-     * only new keys.
+     * Begins a batch whose objects are stored only in a pack. It takes objects without locks or parts, from sources that
+     * know their length and announce no checksum. Below level 27, it takes only new keys.
      */
     Batch beginPack(RequestContext context, ContainerName container, DirectPack pack) throws ObjectStoreException;
 
@@ -79,7 +77,7 @@ public interface ObjectImports {
          */
         Set<ObjectKey> commit() throws ObjectStoreException;
 
-        /** Discards what is not committed. Below format level 26, {@link #add} has committed each object already. */
+        /** Discards what is not committed. */
         @Override
         void close();
     }

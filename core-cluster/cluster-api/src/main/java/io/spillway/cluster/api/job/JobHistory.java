@@ -4,28 +4,26 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.StateStore;
 import org.slf4j.LoggerFactory;
 
-/**
- * Rows of jobs that format 24 does not have. Below level 25 they stay in this node's memory, as they do when the
- * directory is full or damaged.
- */
+/** The rows of jobs that must run even if the directory is full or damaged. They then stay in this node's memory. */
 public final class JobHistory implements StateStore {
     /** The row prefix for a cancelled bucket move, whose own row is removed by the cancellation. */
     public static final String CANCELLED = "cancelled-job/";
 
     private final StateStore stored;
-    private final FormatLevels levels;
     private final StateStore memory = new InMemoryStateStore();
     private volatile boolean unreadable;
 
-    public JobHistory(StateStore stored, FormatLevels levels) {
+    public JobHistory(StateStore stored) {
         this.stored = stored;
-        this.levels = levels;
+    }
+
+    public JobHistory(StateStore stored, FormatLevels unused) {
+        this(stored);
     }
 
     @Override
@@ -56,11 +54,9 @@ public final class JobHistory implements StateStore {
             return;
         }
         try {
-            levels.require(FormatLevel.V25, "the history of jobs");
             stored.save(name, text);
             memory.delete(name);
-        } catch (ObjectStoreException.UpgradeUnfinished | ObjectStoreException.InsufficientStorage
-                | ObjectStoreException.Damaged _) {
+        } catch (ObjectStoreException.InsufficientStorage | ObjectStoreException.Damaged _) {
             memory.save(name, text);
         }
     }

@@ -76,7 +76,7 @@ public sealed interface Location {
     /**
      * One chunk file: its id and the volume that holds it.
      *
-     * @param fragment empty for a whole copy; needs format level 24
+     * @param fragment empty for a whole copy
      */
     record ChunkReplica(ChunkId chunk, NodeId node, VolumeId volume, Optional<Fragment> fragment) {
         private static final UUID NONE = new UUID(0, 0);

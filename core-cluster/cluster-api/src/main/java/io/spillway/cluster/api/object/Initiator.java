@@ -13,7 +13,7 @@ import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
  * @param id the ARN of an IAM user or session, or else the account's name
  */
 public record Initiator(AccountName account, String id) {
-    /** The system attribute of an upload, from format level 25: both fields, separated by a space. */
+    /** The system attribute of an upload: both fields, separated by a space. */
     public static final String NAME = "initiator";
 
     public static Initiator of(AccountPrincipal caller) {

@@ -200,7 +200,7 @@ public interface MultipartUploads {
 
         public record Upload(ObjectKey key, UploadId id, Instant begun, Optional<ChecksumAlgorithm> checksum,
                 Checksum.Kind kind, Optional<Parties> answered) {
-            /** Returns the initiator and the ACL. Both are empty if a node of an earlier release made the listing. */
+            /** Returns the initiator and the ACL. */
             public Parties parties() {
                 return answered.orElseGet(() -> Parties.of(ObjectAttributes.NONE));
             }

@@ -106,7 +106,7 @@ public record ObjectStat(ObjectRef ref, Optional<VersionId> publicId, long size,
             return Optional.ofNullable(SortedPairs.copyOf(headers).get(SYSTEM_PREFIX, name));
         }
 
-        /** Sets or removes system metadata. Setting it needs format level 24. */
+        /** Sets or removes system metadata. */
         public ObjectAttributes withSystem(String name, Optional<String> value) {
             if (value.equals(system(name))) {
                 return this;

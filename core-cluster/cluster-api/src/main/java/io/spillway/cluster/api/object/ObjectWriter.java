@@ -170,7 +170,7 @@ public interface ObjectWriter {
         /** There is a current object, whatever it is ({@code If-Match: *}). */
         record IfPresent() implements WriteCondition {}
 
-        /** The current object is this version, not a later upload of the same bytes. Needs format level 24. */
+        /** The current object is this version, not a later upload of the same bytes. */
         record IfVersion(VersionId version) implements WriteCondition {}
 
         /** The other condition holds, and versioning is enabled, so a delete only hides the object. */

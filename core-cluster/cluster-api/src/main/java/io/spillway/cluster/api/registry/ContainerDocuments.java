@@ -32,11 +32,10 @@ public interface ContainerDocuments {
      *
      * @param kind 1 to 64 lower-case letters, digits and dashes
      * @throws ObjectStoreException.TooLarge past one of the limits
-     * @throws ObjectStoreException.UpgradeUnfinished below format level 24
      */
     void setDocument(ContainerRef container, String kind, Optional<String> document) throws ObjectStoreException;
 
-    /** Replaces a document that grants access, after the record of who wrote it. Needs format level 25. */
+    /** Replaces a document that grants access, after the record of who wrote it. */
     default void setDocument(ContainerRef container, String kind, Optional<String> document, Authorship authors)
             throws ObjectStoreException {
         try {

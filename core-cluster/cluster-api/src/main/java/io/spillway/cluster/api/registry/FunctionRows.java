@@ -32,7 +32,7 @@ public interface FunctionRows {
 
     Optional<String> find(String name) throws ObjectStoreException.Damaged;
 
-    /** Waits until this node has every acknowledged change. Fails at a standby, and below format level 24. */
+    /** Waits until this node has every acknowledged change. Fails at a standby. */
     void awaitWritable(AccountName account) throws ObjectStoreException;
 
     boolean exists(AccountName account);

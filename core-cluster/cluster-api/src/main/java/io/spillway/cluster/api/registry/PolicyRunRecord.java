@@ -24,7 +24,7 @@ public record PolicyRunRecord(String policy, long number, Trigger trigger, State
     public enum Trigger {
         CLOCK,
         PERSON,
-        /** The pool has crossed a mark of a capacity policy. From format level 25 on. */
+        /** The pool has crossed a mark of a capacity policy. */
         CAPACITY
     }
 

@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -206,8 +205,8 @@ public interface Candidates {
     * @param metadata the user's, in which {@link io.spillway.cluster.api.object.FileTimes} finds the time of the file
      * @param reads the counted ones, latest first; empty if there are none
      * @param retention of its lock, also one that is over
-     * @param manifest whether it is a Swift large object; empty if a node of format 25 answered
-     * @param storageClass as clients see it; empty if a node of format 25 answered
+     * @param manifest whether it is a Swift large object
+     * @param storageClass as clients see it
      */
     record Candidate(Generation generation, Instant created, Optional<Instant> lastRead, Optional<String> target,
             boolean local, boolean intended, Optional<Instant> stays, Tags tags, Optional<Instant> touched,
@@ -248,12 +247,7 @@ public interface Candidates {
      */
     record Outline(String key, long size, Instant created, Optional<Instant> lastRead, Optional<String> target,
             boolean local, Optional<Instant> stays, Tags tags, Instant lockedUntil, Map<String, String> metadata,
-            List<Instant> reads) {
-        public Outline {
-            // A node of format 24 sends none.
-            reads = Objects.requireNonNullElse(reads, List.of());
-        }
-    }
+            List<Instant> reads) {}
 
     /**
      * Lets the directory omit versions from a page of candidates. The directory may return more than match, so the

@@ -87,11 +87,11 @@ public interface ContainerBackups {
     record BackupFile(long sequence, Optional<Long> mark, boolean incremental, boolean compressible) {}
 
     /**
-     * A full backup and the increments on top of it. Recorded from format level 24 on.
+     * A full backup and the increments on top of it.
      *
      * @param marks of each, oldest first; none if the next backup has to be full
      * @param key identifies the encryption key that was in force; empty if encryption was off
-     * @param inline which inline objects it holds; from format level 25 on
+     * @param inline which inline objects it holds; empty in a chain that format 24 recorded
      */
     record Chain(List<Long> marks, Optional<String> key, Optional<String> inline) {
         public Chain {

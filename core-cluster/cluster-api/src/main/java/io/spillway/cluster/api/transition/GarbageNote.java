@@ -29,7 +29,7 @@ public sealed interface GarbageNote {
      *
      * @param refusal why the target last refused the removal, which is tried again
      * @param wayBack if the object came back from there: its local copy is the only other one
-     * @param moreWaysBack of further objects that came back with it; from format level 26 on
+     * @param moreWaysBack of further objects that came back with it
      */
     record RemoteBytes(long id, Instant due, RemoteObject remote, Optional<String> refusal,
             Optional<WayBack> wayBack, Optional<List<WayBack>> moreWaysBack) implements GarbageNote {

@@ -43,7 +43,6 @@ public record Intent(IntentId id, ContainerRef container, Generation generation,
             public static final String REFETCH = "refetch";
             /** Points a recalled version, whose local bytes a restore lacks, back at its pack. */
             public static final String RESTORE = "restore";
-
         }
 
         default boolean isRequest(String request) {
@@ -65,7 +64,7 @@ public record Intent(IntentId id, ContainerRef container, Generation generation,
                 Optional<String> from) implements Movement {
             /**
              * The {@code keepLocal} value that marks a protection copy: the local data stays, and the commit ends the
-             * intent. Needs format level 25.
+             * intent.
              */
             private static final Duration KEEP_LOCAL_FOREVER = Duration.ofDays(365_000);
 

@@ -98,7 +98,7 @@ public interface Transitions {
      * What was alive in a pack, in a new one.
      *
      * @param storageClass that it has, and its objects from now on
-     * @param oldPacks the packs that the versions leave; several only from format level 25 on
+     * @param oldPacks the packs that the versions leave
     * @param reservationId and the rest as in {@link SharedPack}
      * @param versions one list of {@link #partition}
      */
@@ -148,8 +148,7 @@ public interface Transitions {
     }
 
     /**
-     * Points versions of one container at their recalled copies, and makes their intents {@code Recalled}. Needs format
-     * level 26.
+     * Points versions of one container at their recalled copies, and makes their intents {@code Recalled}.
      *
      * @return the intents that were still planned and whose versions are unchanged; the other copies become garbage
      */
@@ -217,11 +216,11 @@ public interface Transitions {
 
     /**
      * Returns the sums of all cohorts and packs with one short read. If it returns nothing, the caller has to add them
-     * up: below format level 26, and in an older bucket until enough calls have filled in the sums.
+     * up: that is so in an older bucket until enough calls have filled in the sums.
      */
     Optional<TierTotals> totals(ContainerRef container) throws ObjectStoreException;
 
-    /** Returns a page of the cohorts of open intents. Below format level 26, it includes the finished ones. */
+    /** Returns a page of the cohorts of open intents. */
     List<Cohort> openCohorts(ContainerRef container, long after, int limit) throws ObjectStoreException;
 
     /** Returns up to {@code limit} open intents, in ID order after {@code after}. */

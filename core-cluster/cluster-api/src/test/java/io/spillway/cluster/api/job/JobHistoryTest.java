@@ -3,7 +3,6 @@ package io.spillway.cluster.api.job;
 import java.util.Map;
 import java.util.Optional;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.StateStore;
 import org.junit.jupiter.api.Test;
@@ -33,7 +32,7 @@ class JobHistoryTest {
 
     @Test
     void aNewJobIsListedAlthoughTheOldOnesCanNeitherBeReadNorPruned() throws Exception {
-        var history = new JobHistory(new DamagedAndFull(), () -> FormatLevel.V25);
+        var history = new JobHistory(new DamagedAndFull());
         assertThat(history.list("job/")).isEmpty();
         history.delete("job/old");
         history.save("job/new", "running");

@@ -11,10 +11,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.state.RowCodec;
@@ -199,19 +197,6 @@ class JobRunnerTest implements JobContract, Ticker {
         assertThat(runner.list()).map(Counter::id).containsExactly("6", "5", "4", "1");
         create();
         assertThatThrownBy(this::create).hasMessageContaining("2 counters are not finished");
-    }
-
-    @Test
-    void theHistoryIsStoredFromLevel25On() throws Exception {
-        var level = new AtomicReference<>(FormatLevel.V24);
-        var history = new JobHistory(texts, level::get);
-        history.save("job", "running");
-        assertThat(texts.list("")).isEmpty();
-        assertThat(history.find("job")).contains("running");
-
-        level.set(FormatLevel.V25);
-        history.save("job", "done");
-        assertThat(history.list("")).isEqualTo(texts.list("")).containsEntry("job", "done");
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.spillway.cluster.directory.engine;
 
 import java.lang.reflect.Field;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -19,7 +18,6 @@ import io.spillway.cluster.conscience.Scoring;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.engine.NodesTogether.Node;
 import io.spillway.cluster.directory.engine.placement.Groups;
-import io.spillway.cluster.link.NodeClient;
 import io.spillway.cluster.link.RefusedCall;
 import io.spillway.cluster.upkeep.PeerMonitor;
 import org.junit.jupiter.api.Tag;
@@ -93,15 +91,10 @@ class CopyingMemberTest {
             b.engine().group().catchUp().onFallenBehind();
 
             try (var _ = new PeerMonitor(a.member(), a.engine(), withoutVolumes(),
-                    new BlockBuffers(1, Duration.ofSeconds(1)), new ClientActivity((_, _, _, _) -> {}));
-                    NodeClient earlierRelease = new NodeClient(b.member().address(), b.id(),
-                            a.member().certificates())) {
+                    new BlockBuffers(1, Duration.ofSeconds(1)), new ClientActivity((_, _, _, _) -> {}))) {
                 assertThat(awaitTolerance(groups, -1)).isEqualTo(-1);
                 assertThat(groups.copiesBlockingQuorum(_ -> true)).containsExactly(b.id());
                 assertThat(b.engine().groups().isCopyingRoot(b.id())).isTrue();
-                assertThat(new String(
-                        earlierRelease.call("GET", PeerMonitor.STATUS_PATH, new byte[0], Duration.ofSeconds(30)),
-                        StandardCharsets.UTF_8)).doesNotContain("copying");
 
                 a.serveWith(a.engine().service());
 
