@@ -104,7 +104,7 @@ public final class NodeRestore {
     */
     public record RestoreResult(NodeIdentity identity, String from, RestoreReport report,
             List<RebuildResult.Target> missingTargets,
-            Optional<Path> lostList, boolean newEndpoint, Map<String, List<String>> doubtful,
+            Optional<Path> lostList, Map<String, List<String>> doubtful,
             PackCheck.Coverage packs, boolean paired,
             Optional<ReadOnlyView> view, String receipt) {
         public RestoreResult {
@@ -278,7 +278,7 @@ public final class NodeRestore {
                     ? Optional.of(ReadOnlyView.of(report, configuration.tier().garbageGrace()))
                     : Optional.empty();
             Function<TargetFindings, RestoreResult> result = known -> new RestoreResult(identity, from.target().name(),
-                    report, known.missing(), lost.file(), from.hasNewEndpoint(), known.doubtful(), known.packs(),
+                    report, known.missing(), lost.file(), known.doubtful(), known.packs(),
                     known.paired(), view, receipt);
             TargetFindings known = registerTargets(data, report, from, targets, purpose, result);
             if (view.isPresent()) {
@@ -321,8 +321,7 @@ public final class NodeRestore {
             TargetRecords records = SealedTargets.open(engine, engine::targets, master);
             String name = from.target().name();
             records.put(from.record(report.owner(), records.find(name).map(TargetRecord::settings)
-                    .orElse(report.rebuilt().dropped().targets().getOrDefault(name, Map.of())),
-                    engine.levels().current()));
+                    .orElse(report.rebuilt().dropped().targets().getOrDefault(name, Map.of()))));
             if (purpose instanceof Purpose.View) {
                 RestoreTargets.registerReadOnly(records);
             } else {
@@ -389,7 +388,7 @@ public final class NodeRestore {
     private NodeIdentity newNodeIdentity(ClusterId cluster, List<VolumeIdentity> volumes) {
         NodeId node = volumes.isEmpty() ? new NodeId(UUID.randomUUID()) : volumes.getFirst().node();
         // The first start raises the format to the level of what was restored.
-        return new NodeIdentity(FormatLevel.BASE.number(), cluster, node,
+        return new NodeIdentity(FormatLevel.OLDEST_RUNNING.number(), cluster, node,
                 clock.instant().truncatedTo(ChronoUnit.SECONDS));
     }
 }

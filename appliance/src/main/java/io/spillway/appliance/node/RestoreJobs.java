@@ -239,7 +239,7 @@ public final class RestoreJobs extends JobRunner<RestoreJob> {
             throw new IOException("not all packs could be checked: " + found.packs().unchecked());
         }
         var result = new NodeRestore.RestoreResult(identity, job.from(), report, found.missing(),
-                Optional.of(folder.resolveSibling(LostObjectList.NAME)), false, found.doubtful(), found.packs(),
+                Optional.of(folder.resolveSibling(LostObjectList.NAME)), found.doubtful(), found.packs(),
                 false, Optional.empty(), "");
         List<String> problems = Stream.concat(RestoreProblems.of(result).stream(), found.packs().unread().values()
                 .stream().distinct().map(target -> "any missing packs in target " + target + ", which was not read"))

@@ -190,11 +190,6 @@ public final class RestoreProblems {
         if (restored.paired()) {
             notes.add("the other site may be newer, so this one refuses writes until: spillway site remove");
         }
-        if (restored.newEndpoint()) {
-            notes.add("target " + restored.from()
-                    + " has a new endpoint, so the restored appliance cannot be rolled back"
-                    + " to a release below format level 25");
-        }
         return notes;
     }
 

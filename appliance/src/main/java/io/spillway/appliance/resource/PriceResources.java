@@ -39,7 +39,6 @@ record PriceResources(PriceCatalog prices) implements ResourceKind {
     @Override
     public ResourceKind.Checked check(String name, Map<String, String> wanted, PendingResources pending)
             throws Exception {
-        prices.entered().requireStorable();
         if (!names().contains(name) && !pending.names(ResourceType.TARGET).contains(name)) {
             throw new InvalidSetting("", "there is no target " + name + "; name the file after its target");
         }

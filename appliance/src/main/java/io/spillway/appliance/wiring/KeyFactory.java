@@ -127,8 +127,7 @@ final class KeyFactory {
 
     @Singleton
     KeyRotation keyRotation(AccountKeys keys, OpenTargets targets, TargetRecords records, MasterKeyRotation master) {
-        return new KeyRotation(keys, targets, records, master, directory::lockedObject,
-                () -> directory.levels().current());
+        return new KeyRotation(keys, targets, records, master, directory::lockedObject);
     }
 
     private static boolean canDecryptAccessKeys(MasterKey master, DirectoryEngine directory) {

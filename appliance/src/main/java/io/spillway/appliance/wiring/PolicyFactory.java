@@ -64,7 +64,7 @@ final class PolicyFactory {
     @Singleton
     PriceCatalog prices(TargetRecords targets, TargetProviders providers, PriceContract contract) {
         return new PriceCatalog(targets, providers,
-                new EnteredPrices(directory.stateStore(), targets, directory.levels(), clock), contract.text(),
+                new EnteredPrices(directory.stateStore(), targets, clock), contract.text(),
                 configuration.tier().disks());
     }
 
@@ -109,9 +109,7 @@ final class PolicyFactory {
             OpenTargets targets, TierStatistics statistics) {
         return shutdown
                 .add("policy promises",
-                        new Promises(directory.stateStore(), directory.levels(), identity.node(), directory::isLeader,
-                                policies,
-                                prices,
+                        new Promises(directory.stateStore(), identity.node(), directory::isLeader, policies, prices,
                                 new Promises.Meters(moves::byPolicy, targets::billedTraffic,
                                         target -> statistics.forPlans()
                                                 .map(count -> count.of(target)).map(in -> in.bytes() + in.deadBytes())),

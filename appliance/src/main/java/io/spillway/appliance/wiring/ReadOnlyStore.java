@@ -60,7 +60,7 @@ public final class ReadOnlyStore implements AutoCloseable {
                         ClusterFactory.encryption(configuration.encryption(), () -> keys, vault))));
         DirectoryEngine directory = cluster.directory();
         var host = new Timelines.Host(identity.cluster(), directory.stateStore(), directory::awaitCurrent,
-                directory::isLeader, Peers.NONE, directory.levels(), new MachineFile(data), clock, Ticker.SYSTEM);
+                directory::isLeader, Peers.NONE, new MachineFile(data), clock, Ticker.SYSTEM);
         targets = Optional.of(shutdown.add("targets",
                 new OpenTargets(host, SealedTargets.open(directory, directory::targets, master),
                         new TargetProviders(data, configuration.node().volumes()), keys,

@@ -84,8 +84,7 @@ final class TargetFactory {
     OpenTargets targets(TargetRecords records, TargetProviders providers, AccountKeys keys,
             ClusterMembership membership) throws IOException {
         var host = new Timelines.Host(identity.cluster(), directory.stateStore(), directory::awaitCurrent,
-                directory::isLeader,
-                membership.peers(), directory.levels(), new MachineFile(configuration.node().data()), clock,
+                directory::isLeader, membership.peers(), new MachineFile(configuration.node().data()), clock,
                 Ticker.SYSTEM);
         var budget = shutdown.add("target budgets", new TargetBudget(directory.stateStore(), identity.node(), clock));
         membership.onHeartbeat(() -> {
@@ -104,7 +103,7 @@ final class TargetFactory {
         var references = new TargetReferences(policies, directory.candidates(), directory.remoteObjects(),
                 directory.transitions(), directory.garbage(), directory.stream());
         return new TargetAdministration(records, providers, targets, references, identity.cluster(), keys,
-                directory::accounts, directory.levels());
+                directory::accounts);
     }
 
     @Singleton
@@ -114,7 +113,7 @@ final class TargetFactory {
 
     @Singleton
     LineSpeeds lineSpeeds(TargetRecords records) {
-        return new LineSpeeds(directory.stateStore(), records, directory.levels(), clock);
+        return new LineSpeeds(directory.stateStore(), records, clock);
     }
 
     @Singleton

@@ -128,7 +128,7 @@ final class TieringFactory {
     BackupScheduler backups(TieringEngine engine, TargetRecords targets, OpenTargets open, AccountKeys keys) {
         return shutdown.add("backup scheduler", new BackupScheduler(engine, targets,
                 new BackupSchedule(directory.stateStore(), configuration.tier().backupInterval(), clock),
-                new RestoreCheck(engine, open, keys, directory.stateStore(), directory.levels()),
+                new RestoreCheck(engine, open, keys, directory.stateStore()),
                 directory::settingsStamp,
                 new JobRunner.Host(new JobHistory(directory.stateStore()), engine::isRootLeader,
                         clock)));
@@ -138,7 +138,7 @@ final class TieringFactory {
     RollbackJobs rollbacks(TieringEngine engine) {
         return shutdown.add("rollbacks",
                 new RollbackJobs(directory.history(), directory.candidates(), engine.readability(),
-                        cluster.rewrites()::copyAsCurrent, engine.protector().copyJobs(), directory.levels(),
+                        cluster.rewrites()::copyAsCurrent, engine.protector().copyJobs(),
                         new JobRunner.Host(directory.stateStore(), engine::isRootLeader, clock), random));
     }
 

@@ -2,7 +2,6 @@ package io.spillway.appliance.admin;
 
 import java.io.PrintWriter;
 import java.io.Writer;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -12,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.function.Predicate;
 
 import io.spillway.admin.AdminClient;
@@ -27,15 +25,8 @@ import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cli.tiering.PolicyPlanCommand;
 import io.spillway.cluster.api.account.Secret;
-import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.format.FormatLevels;
-import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.verdict.ProtectionClaims;
-import io.spillway.cluster.directory.engine.port.RegistryDirectory;
-import io.spillway.policy.Policy;
-import io.spillway.policy.check.CheckResult;
 import io.spillway.tier.targets.Targets.Evacuation;
-import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.status.TierStatistics;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -212,21 +203,6 @@ class ProtectRoutesTest {
         assertThat(
                 operator.call(ProtectionCalls.purge("raw-1", Instant.now().plusSeconds(1))).history().kept().versions())
                 .isZero();
-    }
-
-    @Test
-    void protectionWaitsForTheEndOfAnUpgrade() {
-        var upgrading = (RegistryDirectory) Proxy.newProxyInstance(getClass().getClassLoader(),
-                new Class<?>[]{RegistryDirectory.class}, (_, method, arguments) -> method.getName().equals("levels")
-                        ? (FormatLevels) () -> FormatLevel.V24
-                        : method.invoke(tier.engine(), arguments));
-        var policies = new PolicyRegistry(tier.routes().records(), null, tier.routes().prices(), Map.of(),
-                _ -> Set.of(),
-                upgrading, tier.engine().candidates(), Duration.ZERO, Clock.systemUTC());
-        String text = policy("*") + "protect: { history: 7d }";
-        Policy policy = ((CheckResult.Accepted) tier.routes().policies().check(NamespaceName.DEFAULT, text)).policy();
-
-        assertThatThrownBy(() -> policies.register(policy, text)).hasMessageContainingAll("level 25", "upgrade finish");
     }
 
     private void addTarget(String name) throws Exception {

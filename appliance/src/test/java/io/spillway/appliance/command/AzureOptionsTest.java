@@ -2,17 +2,11 @@ package io.spillway.appliance.command;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cli.tiering.TargetOptions;
-import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.tiering.targets.TargetDiscovery;
-import io.spillway.tiering.targets.TargetProviders;
-import io.spillway.tiering.targets.TargetRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,18 +62,5 @@ class AzureOptionsTest {
         assertThatThrownBy(() -> read("[a]^account_key=hush^[b]^account_key=hush", "")).hasMessageContaining("#a, #b");
         assertThatThrownBy(() -> read("hush", "")).hasMessageContaining("no credentials")
                 .hasMessageNotContaining("hush");
-    }
-
-    @Test
-    void theTypeWaitsForLevel25() throws Exception {
-        var providers = new TargetProviders(folder, List.of());
-        var request = new TargetRequest("cold", "azure", Map.of(), Map.of());
-        Map<String, String> place = Map.of("bucket", "box");
-
-        assertThatThrownBy(
-                () -> new TargetDiscovery(providers, () -> FormatLevel.V24).complete(request, place, Optional.empty()))
-                .hasMessageContainingAll("type azure", "upgrade finish");
-        assertThat(new TargetDiscovery(providers, () -> FormatLevel.V25).complete(request, place, Optional.empty()))
-                .containsAllEntriesOf(place);
     }
 }

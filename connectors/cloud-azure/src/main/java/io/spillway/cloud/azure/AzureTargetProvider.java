@@ -39,11 +39,6 @@ public final class AzureTargetProvider implements TargetProvider {
     }
 
     @Override
-    public int formatLevel() {
-        return 25;
-    }
-
-    @Override
     public TargetForm form() {
         return AzureForm.FORM;
     }
@@ -180,11 +175,6 @@ public final class AzureTargetProvider implements TargetProvider {
             case "GLACIER" -> AzureTier.ARCHIVE;
             default -> AzureTier.HOT;
         };
-    }
-
-    @Override
-    public Optional<String> newerThanFormat23(Map<String, String> settings) {
-        return Optional.of("--type azure");
     }
 
     @Override

@@ -127,11 +127,6 @@ public final class B2TargetProvider implements TargetProvider {
     }
 
     @Override
-    public Optional<String> newerThanFormat23(Map<String, String> settings) {
-        return NetworkSettings.newerThanFormat23(settings);
-    }
-
-    @Override
     public List<String> details(Map<String, String> settings, TargetCredentials credentials) {
         return NetworkSettings.details(network(settings, credentials));
     }

@@ -226,11 +226,6 @@ public final class DirectoryTargetProvider implements TargetProvider {
     }
 
     @Override
-    public Optional<String> newerThanFormat23(Map<String, String> settings) {
-        return Optional.empty();
-    }
-
-    @Override
     public String where(Map<String, String> settings) {
         String prefix = setting(settings, TargetOptions.PREFIX);
         return setting(settings, TargetOptions.PATH) + (prefix.isEmpty() ? "" : "/" + prefix);

@@ -196,14 +196,6 @@ public final class S3TargetProvider implements TargetProvider {
     }
 
     @Override
-    public Optional<String> newerThanFormat23(Map<String, String> settings) {
-        return Stream.of(AWS_PROFILE, AWS_CHAIN).filter(settings::containsKey).findFirst()
-                .map(name -> "--" + name).or(() -> NetworkSettings.newerThanFormat23(settings))
-                .or(() -> Optional.ofNullable(settings.get(DIALECT))
-                        .map(dialect -> "a service that differs from AWS (" + dialect + ")"));
-    }
-
-    @Override
     public List<String> details(Map<String, String> settings, TargetCredentials credentials) {
         S3Access access = access(settings, () -> credentials);
         S3Dialect dialect = dialect(settings);

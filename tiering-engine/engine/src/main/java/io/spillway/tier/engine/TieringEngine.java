@@ -177,7 +177,7 @@ public final class TieringEngine implements AutoCloseable {
                         moveThrottle,
                         settings.move(), failpoints, directory.time()),
                 new Committer(journal, gate, settings.move(), directory.time()),
-                new RecallWriter(reader, journal, directory.levels(), node.leadership()::epoch, alarms, failpoints),
+                new RecallWriter(reader, journal, node.leadership()::epoch, alarms, failpoints),
                 alarms,
                 scratch);
 
@@ -196,18 +196,16 @@ public final class TieringEngine implements AutoCloseable {
                 new RecallWalk(directory.candidates(), directory.transitions(), ports.policies(), readability),
                 new RequestedRecalls(requests, directory.transitions(), journal, gate, clock, wakeSignal::release),
                 moves.admission()::packLimits, name -> breaker.describeOutage(ports.targets(), name),
-                directory.levels(),
                 new JobRunner.Host(directory.stateStore(), node.leadership()::isLeader, clock), tools.random());
 
         backups = new BackupMaker(directory.backups(), directory.namespace(), directory.candidates(),
-                new InlineHolds(ports.policies(), ports.targets(), directory.levels(), peers, clock)::of,
+                new InlineHolds(ports.policies(), ports.targets(), peers, clock)::of,
                 new BackupMaker.BackupEnvironment(node.cluster(), node.leadership(), node.scratch(), ports.targets(),
                         peers,
                         StoredBackups.retention(settings.audit().eraseWithin())),
                 new BackupMaker.Tools(alarms, directory.time(), failpoints));
         retention = new RetentionKeeper(
-                new RetentionKeeper.Directory(directory.candidates(), directory.objects(), directory.backups(),
-                        directory.levels(), peers),
+                new RetentionKeeper.Directory(directory.candidates(), directory.objects(), directory.backups(), peers),
                 ports.targets(), backups, breaker, alarms, clock);
         var protectedBuckets = new ProtectedBuckets(ports.policies(), directory.candidates(), ports.targets(), peers);
         locks = new HistoryLocks(protectedBuckets, directory.objects(), directory.backups(), backups, breaker,
@@ -265,7 +263,6 @@ public final class TieringEngine implements AutoCloseable {
         committer = moves.committer();
         protector = new Protector(new ProtectionPorts(directory.history(), directory.queue(), directory.candidates(),
                 ports.ledDirectory().candidates(), directory.transitions(), directory.backups(), directory.stateStore(),
-                directory.levels(),
                 ports.store().chunks(), ports.store().pool(), ports.targets(), ports.policies(),
                 ports.node().leadership(),
                 journal,

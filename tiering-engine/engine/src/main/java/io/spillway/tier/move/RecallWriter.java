@@ -9,13 +9,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 
 import io.spillway.cluster.api.alarm.AlarmBook;
-import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -35,13 +32,12 @@ import io.spillway.cluster.api.transition.Transitions.Advance;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.journal.IntentJournal;
-import io.spillway.tier.pack.Pack;
 import io.spillway.tier.pack.PackContent;
 import io.spillway.tier.pack.PackContentException;
 import io.spillway.tier.pack.PackIdentity;
 
 /** The pipeline's write, verify and commit stages for recalls, which end on local volumes. */
-public record RecallWriter(SourceReader reader, IntentJournal journal, FormatLevels levels, Supplier<Epoch> owner,
+public record RecallWriter(SourceReader reader, IntentJournal journal, Supplier<Epoch> owner,
         AlarmBook alarms, Failpoints failpoints) {
     /** The stored reason of a recall that a user has cancelled. */
     public static final String CANCELLED_REASON = "the recall was cancelled";
@@ -68,22 +64,6 @@ public record RecallWriter(SourceReader reader, IntentJournal journal, FormatLev
         Map<Generation, RemoteCopy> copies = reader.download(batch, versions);
         Set<IntentId> done = new HashSet<>();
         Set<String> packs = new HashSet<>();
-        Consumer<Intent> recalled = intent -> {
-            finish(intent, Optional.ofNullable(copies.get(intent.generation())).filter(copy -> packs.add(copy.key())));
-            heartbeat.run();
-        };
-        if (!levels.current().isAtLeast(FormatLevel.V26)) {
-            // Nodes of earlier releases cannot apply the commit of a batch.
-            reader.read(batch, versions, item -> {
-                Intent intent = Objects.requireNonNull(byVersion.get(item.version()));
-                Pack.verify(item.identity(), item.content());
-                done.add(intent.id());
-                if (isRecalled(writeInSteps(batch.container, intent, item.content()))) {
-                    recalled.accept(intent);
-                }
-            });
-            return done;
-        }
         for (List<Generation> part : versions.stream().gather(Gatherers.windowFixed(OBJECTS_PER_COMMIT)).toList()) {
             List<Transitions.LocalCopy> written;
             try (LocalChunks.BatchWrite write = reader.versions().chunks().beginBatch(batch.container.ref(), part)) {
@@ -100,7 +80,9 @@ public record RecallWriter(SourceReader reader, IntentJournal journal, FormatLev
             for (Transitions.LocalCopy copy : written) {
                 if (committed.contains(copy.intent().id())) {
                     done.add(copy.intent().id());
-                    recalled.accept(copy.intent());
+                    finish(copy.intent(), Optional.ofNullable(copies.get(copy.intent().generation()))
+                            .filter(remote -> packs.add(remote.key())));
+                    heartbeat.run();
                 }
             }
         }

@@ -52,10 +52,10 @@ public final class ProtectionAlarms {
             lastCheckedPosition = -1;
         } else if (state.position() != lastCheckedPosition) {
             wave = Wave.find(ports.history(), bucket.ref(), state, now);
-            // A wave that the bucket cannot remember ends with time, so it is looked for again.
-            lastCheckedPosition = wave.isEmpty() || wave.get().save(ports.history(), bucket.ref())
-                    ? state.position()
-                    : -1;
+            if (wave.isPresent()) {
+                wave.get().save(ports.history(), bucket.ref());
+            }
+            lastCheckedPosition = state.position();
         }
         wave.ifPresentOrElse(
                 found -> ports.alarms().raise(waveSubject(), found.describe(bucket.name())),

@@ -3,7 +3,6 @@ package io.spillway.tier.protect;
 import java.time.Clock;
 
 import io.spillway.cluster.api.alarm.AlarmBook;
-import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.history.ProtectionQueue;
 import io.spillway.cluster.api.registry.StateStore;
@@ -28,8 +27,7 @@ import io.spillway.tier.targets.Targets;
  * @param ledCandidates lists only the buckets that this node leads
  */
 public record ProtectionPorts(History history, ProtectionQueue queue, Candidates candidates, Candidates ledCandidates,
-        Transitions transitions, ContainerBackups backupRecords, StateStore stateStore, FormatLevels levels,
-        LocalChunks chunks,
+        Transitions transitions, ContainerBackups backupRecords, StateStore stateStore, LocalChunks chunks,
         LocalPool pool,
         Targets targets, PolicyVersions policies, Leadership leadership, IntentJournal journal, BackupMaker backups,
         HistoryLocks locks, TargetCircuitBreaker breaker, AlarmBook alarms, Clock clock, Runnable wake,

@@ -16,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
@@ -114,8 +113,7 @@ public final class Protector implements AutoCloseable {
     public synchronized void reconcile() throws ObjectStoreException {
         Instant now = ports.clock().instant();
         String state = ports.history().registryPosition() + " " + ports.leadership().peers().ledGroups();
-        if ((state.equals(reconciledFor) && Duration.between(reconciledAt, now).abs().compareTo(RECONCILE_EVERY) < 0)
-                || !ports.levels().current().isAtLeast(FormatLevel.V25)) {
+        if (state.equals(reconciledFor) && Duration.between(reconciledAt, now).abs().compareTo(RECONCILE_EVERY) < 0) {
             return;
         }
         Set<ContainerRef> on = new HashSet<>();

@@ -13,8 +13,6 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.history.History.Action;
 import io.spillway.cluster.api.history.History.Step;
@@ -50,7 +48,6 @@ public final class RollbackJobs extends JobRunner<Rollback> {
     private final Readability readability;
     private final Copier copier;
     private final CopyJobs copyJobs;
-    private final FormatLevels levels;
     private final RandomGenerator random;
 
     /** Writes a version again as the current one of its key. */
@@ -61,16 +58,13 @@ public final class RollbackJobs extends JobRunner<Rollback> {
     }
 
     public RollbackJobs(History history, Candidates candidates, Readability readability, Copier copier,
-            CopyJobs copyJobs,
-            FormatLevels levels,
-            Host host, RandomGenerator random) {
+            CopyJobs copyJobs, Host host, RandomGenerator random) {
         super("rollback", Rollback.ROWS, MAX_FINISHED_JOBS, host);
         this.history = history;
         this.candidates = candidates;
         this.readability = readability;
         this.copier = copier;
         this.copyJobs = copyJobs;
-        this.levels = levels;
         this.random = random;
     }
 
@@ -108,7 +102,6 @@ public final class RollbackJobs extends JobRunner<Rollback> {
     }
 
     public Rollback plan(Rollback.Selection selection) throws JobRefusedException, ObjectStoreException {
-        levels.require(FormatLevel.V25, "a rollback");
         history.correctTimes(selection.container());
         requireHistoryCovers(selection.container(), selection.bucket(), selection.moment());
         Instant now = host().clock().instant();
@@ -130,7 +123,6 @@ public final class RollbackJobs extends JobRunner<Rollback> {
 
     /** Ends a bucket's wave without a rollback. */
     public void dismissWave(ContainerEntry bucket) throws JobRefusedException, ObjectStoreException {
-        levels.require(FormatLevel.V26, "dismissing a wave");
         History.State state = history.state(bucket.ref());
         if (!state.writing()) {
             throw new JobRefusedException(
@@ -145,7 +137,7 @@ public final class RollbackJobs extends JobRunner<Rollback> {
     private void settleWaveIfUndone(Rollback job) throws ObjectStoreException {
         Rollback.Selection selection = job.selection();
         ContainerRef bucket = selection.container();
-        if (levels.current().isAtLeast(FormatLevel.V26) && job.done().failures() == 0
+        if (job.done().failures() == 0
                 && Wave.find(history, bucket, history.state(bucket), host().clock().instant())
                         .filter(wave -> selection.moment().isBefore(wave.start())).isPresent()
                 && (selection.prefix().isEmpty() || isUnchangedSince(bucket, selection.moment()))) {
@@ -234,7 +226,6 @@ public final class RollbackJobs extends JobRunner<Rollback> {
         Map<ObjectKey, String> obstacles = new LinkedHashMap<>(check.findUnreadable(selected));
         List<Step> gone = selected.stream().filter(step -> step.action() == Action.GONE).toList();
         if (!gone.isEmpty() && !history.state(bucket).covers(selection.moment())) {
-            // Below format level 26, the command itself would remove these keys.
             gone.forEach(step -> obstacles.putIfAbsent(step.key(), UNKNOWN_STATE));
         }
         List<Step> steps = new ArrayList<>();

@@ -33,8 +33,6 @@ public record Wave(Instant start, Instant last, String by, String lastBy, long o
     private static final Duration BASELINE_WINDOW = Duration.ofDays(8);
     /** The baseline excludes this time before a period, which may already belong to the wave. */
     private static final Duration BASELINE_GAP = Duration.ofHours(1);
-    /** Below format level 26 a wave cannot be dismissed, so it ends after the next morning. */
-    private static final Duration LEGACY_ALARM_DURATION = Duration.ofHours(24);
     private static final long MIN_CHANGES = 20;
     /** This many changes meet the size threshold in a bucket of any size. */
     private static final long MAX_THRESHOLD = 10_000;
@@ -46,14 +44,11 @@ public record Wave(Instant start, Instant last, String by, String lastBy, long o
         if (state.since().isEmpty()) {
             return Optional.empty();
         }
-        Optional<History.Waves> known = history.waves(bucket);
+        History.Waves known = history.waves(bucket).orElse(History.Waves.NONE);
         Optional<Wave> counted = find(history.activity(bucket, now.minus(BASELINE_WINDOW), PERIOD),
                 from -> history.activity(bucket, from, Duration.ofMinutes(1)), state.objects(),
-                state.since().get(), known.orElse(History.Waves.NONE).settled());
-        if (known.isEmpty()) {
-            return counted.filter(wave -> wave.last.plus(LEGACY_ALARM_DURATION).isAfter(now));
-        }
-        return known.get().open().map(open -> {
+                state.since().get(), known.settled());
+        return known.open().map(open -> {
             var noted = new Wave(open.start(), open.start(), open.by(), open.by(), open.overwrites(), open.deletes());
             return counted.map(noted::updatedBy).orElse(noted);
         }).or(() -> counted);
@@ -65,14 +60,12 @@ public record Wave(Instant start, Instant last, String by, String lastBy, long o
                 Math.max(deletes, counted.deletes));
     }
 
-    /** Stores this wave in its bucket. Returns false below format level 26, where that is not possible. */
-    boolean save(History history, ContainerRef bucket) throws ObjectStoreException {
+    /** Stores this wave in its bucket. */
+    void save(History history, ContainerRef bucket) throws ObjectStoreException {
         var open = new History.OpenWave(start, by, overwrites, deletes);
-        Optional<History.Waves> known = history.waves(bucket);
-        if (known.isPresent() && !known.get().open().equals(Optional.of(open))) {
+        if (!history.waves(bucket).orElse(History.Waves.NONE).open().equals(Optional.of(open))) {
             history.recordWave(bucket, open);
         }
-        return known.isPresent();
     }
 
     /**
@@ -141,7 +134,7 @@ public record Wave(Instant start, Instant last, String by, String lastBy, long o
                 .collect(Collectors.groupingBy(Activity::period, TreeMap::new, Collectors.toList()));
     }
 
-    /** Rollbacks below format level 26 leave only counts behind. One key may have had several of the wave's changes. */
+    /** A rollback of format 25 has left only counts behind. One key may have had several of the wave's changes. */
     private boolean wasMostlyUndone(List<Activity> activity, Instant before) {
         return 4 * activity.stream().filter(row -> row.by().equals(History.ROLLBACK) && !row.period().isBefore(last)
                 && row.first().isAfter(start) && row.first().isBefore(before)).mapToLong(Wave::countChanges)

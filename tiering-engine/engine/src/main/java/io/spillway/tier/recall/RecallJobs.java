@@ -14,8 +14,6 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.job.JobAction;
 import io.spillway.cluster.api.job.JobRefusedException;
 import io.spillway.cluster.api.job.JobRun;
@@ -56,7 +54,6 @@ public final class RecallJobs extends JobRunner<RecallJob> {
     private final RequestedRecalls recalls;
     private final Function<String, PackLimits> packLimits;
     private final Function<String, Optional<String>> targetOutage;
-    private final FormatLevels levels;
     private final RandomGenerator random;
     private final AtomicLong batchesEnded = new AtomicLong();
 
@@ -65,14 +62,13 @@ public final class RecallJobs extends JobRunner<RecallJob> {
      * @param targetOutage why a target is unavailable, if it is
      */
     public RecallJobs(RecallWalk walk, RequestedRecalls recalls, Function<String, PackLimits> packLimits,
-            Function<String, Optional<String>> targetOutage, FormatLevels levels, Host host,
+            Function<String, Optional<String>> targetOutage, Host host,
             RandomGenerator random) {
         super("recall", RecallJobCodec.ROWS, MAX_FINISHED_JOBS, host);
         this.walk = walk;
         this.recalls = recalls;
         this.packLimits = packLimits;
         this.targetOutage = targetOutage;
-        this.levels = levels;
         this.random = random;
     }
 
@@ -180,7 +176,7 @@ public final class RecallJobs extends JobRunner<RecallJob> {
         for (TieredObject object : page.objectsByBucket().stream().flatMap(entry -> entry.getValue().stream())
                 .toList()) {
             long length = object.generation().length();
-            found.merge(object.target(), object.object().local() && levels.current().isAtLeast(FormatLevel.V25)
+            found.merge(object.target(), object.object().local()
                     ? new Amount(1, length, 0, 1, length)
                     : new Amount(1, length, packFraction(length, packLimits.apply(object.target()))),
                     Amount::plus);

@@ -22,8 +22,6 @@ import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.transition.Candidates;
@@ -73,7 +71,7 @@ public final class RetentionKeeper {
 
     /** The metadata that retention reads. */
     public record Directory(Candidates candidates, RemoteObjects objects, ContainerBackups backups,
-            FormatLevels levels, Peers peers) {}
+            Peers peers) {}
 
     /** The change sequence, and each target's latest lock date, that the last complete scan covered. */
     private record ScanCoverage(long change, Map<String, Instant> targets) {}
@@ -107,15 +105,10 @@ public final class RetentionKeeper {
         return new RetentionGaps(directory.objects(), targets, locks, () -> bucketsWithObjectLock(_ -> true));
     }
 
-    /** Locks are irreversible, so none is set while a downgrade to the previous release is possible. */
-    private boolean isEnabled() {
-        return directory.levels().current().isAtLeast(FormatLevel.V24);
-    }
-
     private List<Target> lockingMembers(ContainerRef container, Target target)
             throws CloudException, ObjectStoreException {
         List<Target> locking = new ArrayList<>();
-        if (isEnabled() && directory.objects().lastChangeIfLocking(container).isPresent()) {
+        if (directory.objects().lastChangeIfLocking(container).isPresent()) {
             for (Target member : target.members()) {
                 if (locks.support(member) == ObjectLockSupport.AVAILABLE) {
                     locking.add(member);
@@ -160,9 +153,6 @@ public final class RetentionKeeper {
 
     /** Walks the buckets with object lock that have changed. For one thread. */
     public void updateLocks() throws ObjectStoreException {
-        if (!isEnabled()) {
-            return;
-        }
         if (passCount++ % DISCOVER_EVERY == 0) {
             discoverBuckets();
         }

@@ -6,8 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
@@ -25,12 +23,11 @@ import io.spillway.policy.predicate.UnicodeMatch;
 import io.spillway.tier.targets.Targets;
 
 /** Decides which inline objects may leave the premises in a bucket's backup. */
-public record InlineHolds(PolicyVersions policies, Targets targets, FormatLevels levels, Peers peers, Clock clock) {
+public record InlineHolds(PolicyVersions policies, Targets targets, Peers peers, Clock clock) {
     /** @param encrypted whether the backup is encrypted */
     public InlineObjects of(ContainerEntry bucket, boolean encrypted) throws ObjectStoreException {
         // Every target gets backups of every bucket, and a plain one would put data beyond the reach of shredding.
-        if (!levels.current().isAtLeast(FormatLevel.V25)
-                || (!encrypted && targets.encryptsBackupsOf(bucket.account()))) {
+        if (!encrypted && targets.encryptsBackupsOf(bucket.account())) {
             return new InlineObjects.None();
         }
         peers.awaitRoot();

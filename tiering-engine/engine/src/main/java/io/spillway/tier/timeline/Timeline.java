@@ -17,7 +17,6 @@ import java.util.stream.Stream;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cloud.api.CloudStore;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
@@ -103,8 +102,7 @@ public final class Timeline {
     /** Checks for a second writer at most once per interval; see {@link OwnershipCheck#checkForSecondWriter}. */
     public void checkForSecondWriter(Duration interval) throws CloudException {
         // The slack keeps a round that comes a moment early from skipping its turn.
-        if (host.levels().current().isAtLeast(FormatLevel.V26)
-                && isOlder(lastCheck, interval.minus(interval.dividedBy(10)))) {
+        if (isOlder(lastCheck, interval.minus(interval.dividedBy(10)))) {
             check();
         }
     }
@@ -174,13 +172,10 @@ public final class Timeline {
                 check();
             }
             requireUndiverged();
-            // Below level 26, an earlier release may lead next, and it keeps no timeline.
-            if (host.levels().current().isAtLeast(FormatLevel.V26)) {
-                if (!timelines.advanceAtLeader(target, epoch)) {
-                    appendHead();
-                }
-                lastAdvance = OptionalLong.of(begun);
+            if (!timelines.advanceAtLeader(target, epoch)) {
+                appendHead();
             }
+            lastAdvance = OptionalLong.of(begun);
             firstAdvance = OptionalLong.of(firstAdvance.orElse(begun));
             failure = Optional.empty();
         } catch (CloudException e) {

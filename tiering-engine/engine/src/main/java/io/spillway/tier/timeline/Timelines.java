@@ -18,7 +18,6 @@ import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.alarm.AlarmKind;
-import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -54,8 +53,7 @@ public final class Timelines {
 
     /** @param isRootLeader whether this node leads the root group */
     public record Host(ClusterId cluster, StateStore stateStore, ReadBarrier barrier, BooleanSupplier isRootLeader,
-            Peers peers,
-            FormatLevels levels, Machine machine, InstantSource clock, Ticker ticker) {}
+            Peers peers, Machine machine, InstantSource clock, Ticker ticker) {}
 
     public interface ReadBarrier {
         /** Waits until this node has applied all that its cluster has committed. */

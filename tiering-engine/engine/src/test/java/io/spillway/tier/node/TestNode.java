@@ -31,7 +31,6 @@ import io.spillway.cloud.api.pair.PairedCloudStore;
 import io.spillway.cluster.ClusterConfiguration;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
@@ -129,7 +128,6 @@ public final class TestNode implements AutoCloseable {
     private final AtomicInteger reads = new AtomicInteger();
     private volatile boolean frozen;
     private volatile boolean clients;
-    private volatile Optional<FormatLevel> level = Optional.empty();
     private volatile boolean sequential;
     private volatile SiteReplicaVerifier sites = SiteReplicaVerifier.NONE;
     private volatile Function<String, Optional<MovePrice>> prices = _ -> Optional.empty();
@@ -293,8 +291,7 @@ public final class TestNode implements AutoCloseable {
         var third = new Target("far", "FAR", farFaults.apply(far), () -> farOwnership.confirm(farOwner), setup.keys(),
                 Compression.off());
         var directory = cluster.directory();
-        var view = TestPorts.directory(cluster, damaged, large, reads,
-                () -> level.orElseGet(directory.levels()::current));
+        var view = TestPorts.directory(cluster, damaged, large, reads);
         var ports = new TieringPorts(view,
                 new TieringPorts.Store(((ClusterObjectStore) cluster.store()).storedBytes(), cluster.localChunks(),
                         new LocalPool(() -> room, Duration.ofHours(1), () -> overhead), () -> clients,
@@ -638,10 +635,5 @@ public final class TestNode implements AutoCloseable {
         cluster().store().rename(context(),
                 new FileOperations.RenameRequest(BUCKET, new ObjectKey(from), new ObjectKey(to), _ -> true, _ -> true,
                         Optional.empty()));
-    }
-
-    /** Makes the engine behave as during a rolling upgrade. */
-    public void holdEngineAt(FormatLevel earlier) {
-        level = Optional.of(earlier);
     }
 }

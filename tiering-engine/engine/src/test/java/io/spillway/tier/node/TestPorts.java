@@ -9,7 +9,6 @@ import java.util.function.Function;
 
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.ContainerBackups;
@@ -39,7 +38,7 @@ final class TestPorts {
      * @param reads counts how often open intents are read
      */
     static TieringPorts.Directory directory(ClusterNode node, Set<ContainerRef> damaged, Set<ContainerRef> large,
-            AtomicInteger reads, FormatLevels levels) {
+            AtomicInteger reads) {
         TieringPorts.Directory whole = directory(node);
         return new TieringPorts.Directory(
                 damaged(Transitions.class, counted(whole.transitions(), reads), damaged),
@@ -49,7 +48,7 @@ final class TestPorts {
                 damaged(RemoteObjects.class, whole.objects(), damaged),
                 failing(ContainerBackups.class, whole.backups(), "copyTo", large,
                         _ -> new ObjectStoreException.InsufficientStorage("it needs 5 bytes, and 4 are left")),
-                whole.namespace(), whole.stateStore(), whole.time(), levels, whole.history(), whole.queue());
+                whole.namespace(), whole.stateStore(), whole.time(), whole.levels(), whole.history(), whole.queue());
     }
 
     private static Transitions counted(Transitions whole, AtomicInteger reads) {

@@ -10,7 +10,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 import io.spillway.cloud.api.owner.TargetOwnership;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.tier.fault.Failpoints;
@@ -24,8 +23,6 @@ import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -117,10 +114,8 @@ class BatchRecallTest extends RestoreScenario {
         assertReadableFrom(6, Location.Near.class);
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"V25", "V26"})
-    void damagedObjectsStayRemoteAndHoldUpNoOther(FormatLevel level) throws Exception {
-        node.holdEngineAt(level);
+    @Test
+    void damagedObjectsStayRemoteAndHoldUpNoOther() throws Exception {
         corruptInTarget("k0");
         corruptInTarget("k1");
 
@@ -136,7 +131,7 @@ class BatchRecallTest extends RestoreScenario {
         assertThat(node.engine().alarms()).anyMatch(alarm -> alarm.message().contains("cannot be recalled"));
         assertThat(node.engine().readability().findLost(node.bucket(), List.of(node.stat("k1"), node.stat("k2"))))
                 .containsExactly(node.stat("k1").version());
-        assertThat(steps).filteredOn(Step.FETCHED::equals).hasSize(level == FormatLevel.V25 ? OBJECTS - 2 : 0);
+        assertThat(steps).doesNotContain(Step.FETCHED);
     }
 
     private void corruptInTarget(String key) throws Exception {

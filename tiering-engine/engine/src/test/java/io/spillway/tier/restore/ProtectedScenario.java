@@ -141,7 +141,6 @@ abstract class ProtectedScenario extends RestoreScenario {
     RollbackJobs rollbacks() {
         return new RollbackJobs(history(), node.directory().candidates(), node.engine().readability(),
                 node.cluster().rewrites()::copyAsCurrent, node.engine().protector().copyJobs(),
-                node.directory().levels(),
                 new JobRunner.Host(node.directory().stateStore(), () -> true, clock), new Random());
     }
 

@@ -30,7 +30,6 @@ import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 import io.spillway.cloud.api.memory.InMemoryCloudStore;
 import io.spillway.cloud.api.owner.Owner;
 import io.spillway.cluster.api.alarm.Alarm;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
@@ -68,15 +67,16 @@ class TimelineTest {
         boolean copy;
         long nanos;
         long epoch = 1;
-        FormatLevel level = FormatLevel.V26;
         /** Runs before and after each upload and listing. */
         Hook hook = () -> {};
 
         Appliance(StateStore texts, boolean copy) {
             this.texts = texts;
             this.copy = copy;
-            timelines = new Timelines(new Timelines.Host(CLUSTER, texts, () -> {}, () -> true, Peers.NONE, () -> level,
-                    this, Clock.systemUTC(), () -> nanos), () -> targets.keySet().stream().map(this::record).toList(),
+            timelines = new Timelines(
+                    new Timelines.Host(CLUSTER, texts, () -> {}, () -> true, Peers.NONE, this, Clock.systemUTC(),
+                            () -> nanos),
+                    () -> targets.keySet().stream().map(this::record).toList(),
                     name -> Optional.of(timeline(name)));
         }
 
@@ -287,18 +287,6 @@ class TimelineTest {
         assertThat(original.backsUp("cold")).isTrue();
 
         assertThat(clone.get().backsUp("cold")).isFalse();
-    }
-
-    @Test
-    void level25WritesNoTimelineButHeedsOne() throws Exception {
-        original.level = FormatLevel.V25;
-        assertThat(original.backsUp("cold")).isTrue();
-        assertThat(contents()).hasSize(1);
-        assertThat(original.texts.list("")).isEmpty();
-
-        assertThat(original.snapshot(false).backsUp("cold")).isTrue();
-        original.nanos += Timeline.WRITE_LEASE.toNanos();
-        assertThat(original.backsUp("cold")).isFalse();
     }
 
     @Test

@@ -11,8 +11,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.alarm.AlarmSubject;
-import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.state.RowCodec;
@@ -32,18 +30,13 @@ public final class RestoreCheck {
     private final OpenTargets targets;
     private final AccountKeys keys;
     private final StateStore stateStore;
-    private final FormatLevels levels;
-    /** Stands in for the directory until the upgrade is finished. */
-    private final StateStore unstored = new StateStore.InMemoryStateStore();
     private final Set<String> alarmed = ConcurrentHashMap.newKeySet();
 
-    public RestoreCheck(TieringEngine engine, OpenTargets targets, AccountKeys keys, StateStore stateStore,
-            FormatLevels levels) {
+    public RestoreCheck(TieringEngine engine, OpenTargets targets, AccountKeys keys, StateStore stateStore) {
         this.engine = engine;
         this.targets = targets;
         this.keys = keys;
         this.stateStore = stateStore;
-        this.levels = levels;
     }
 
     /** Repairs the copies of keys, and raises an alarm for what it cannot repair. Returns why the target has failed. */
@@ -53,8 +46,7 @@ public final class RestoreCheck {
             repairKeys(target);
             problem = findProblem(target);
             if (problem.isEmpty()) {
-                LAST_PASSED_ROWS.in(levels.current().isAtLeast(FormatLevel.V25) ? stateStore : unstored).put(target,
-                        begun.truncatedTo(ChronoUnit.SECONDS));
+                LAST_PASSED_ROWS.in(stateStore).put(target, begun.truncatedTo(ChronoUnit.SECONDS));
             }
         } catch (CloudException | IOException | ObjectStoreException e) {
             problem = Optional.of(String.valueOf(e.getMessage()));
@@ -95,7 +87,7 @@ public final class RestoreCheck {
 
     /** When the last check began that the target passed. */
     Optional<Instant> lastPassedAt(String target) {
-        return LAST_PASSED_ROWS.in(stateStore).find(target).or(() -> LAST_PASSED_ROWS.in(unstored).find(target));
+        return LAST_PASSED_ROWS.in(stateStore).find(target);
     }
 
     /** Ends the alarms of targets that this node no longer backs up to. */

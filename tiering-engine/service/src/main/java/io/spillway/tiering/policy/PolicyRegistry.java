@@ -20,7 +20,6 @@ import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.format.FormatFeature;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.PolicyRecords;
@@ -74,7 +73,7 @@ public final class PolicyRegistry implements PolicyVersions {
     public PolicyRegistry(PolicyRecords records, TargetRecords targets, PriceCatalog prices,
             Map<String, String> storageClasses, Function<NamespaceName, Set<String>> storagePolicies,
             RegistryDirectory directory, Candidates candidates, Duration longestRetention, Clock clock) {
-        this.limits = new RuleLimits(directory, candidates, longestRetention);
+        this.limits = new RuleLimits(candidates, longestRetention);
         this.directory = directory;
         this.lifecycles = new BucketLifecycles(directory, candidates, this, records, clock);
         this.storageClasses = Map.copyOf(storageClasses);
@@ -252,9 +251,6 @@ public final class PolicyRegistry implements PolicyVersions {
                     .anyMatch(rule -> rule.then() instanceof Action.Hold hold && hold.copy().isPresent())) {
                 directory.levels().require(FormatFeature.HOLD_COPIES, "\"copy\" in a hold");
             }
-            if (policy.applies().capacityOverlay()) {
-                directory.levels().require(FormatLevel.V25, "a policy for all accounts");
-            }
             return Optional.empty();
         } catch (ObjectStoreException.UpgradeUnfinished e) {
             return Optional.of(String.valueOf(e.getMessage()));
@@ -262,13 +258,6 @@ public final class PolicyRegistry implements PolicyVersions {
     }
 
     private Optional<String> protectionProblem(Policy policy) {
-        if (policy.protect().isOn()) {
-            try {
-                directory.levels().require(FormatLevel.V25, "\"protect\"");
-            } catch (ObjectStoreException.UpgradeUnfinished e) {
-                return Optional.of(String.valueOf(e.getMessage()));
-            }
-        }
         String protects = "policy " + policy.name() + " would protect to target ";
         return policy.protect().target().filter(prices::isArchive)
                 .map(target -> protects + target + ", whose class is an archive: a restore would wait hours for every"
@@ -580,5 +569,4 @@ public final class PolicyRegistry implements PolicyVersions {
         records.list().forEach(record -> newest(record.policy()));
         return Map.copyOf(frozen);
     }
-
 }

@@ -6,10 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
-import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule.Action;
@@ -20,21 +18,13 @@ import io.spillway.tier.run.Retainer;
  * What keeps valid rules from working on this appliance: its format level, its longest retention, and buckets without
  * object lock.
  */
-public record RuleLimits(RegistryDirectory directory, Candidates candidates, Duration longestRetention) {
+public record RuleLimits(Candidates candidates, Duration longestRetention) {
     /** This is early in the year in every time zone, so a retention until the year's end is longest from here. */
     private static final Instant START_OF_YEAR = Instant.parse("1970-01-02T00:00:00Z");
     private static final int DAYS_PER_LEAP_DAY = 4 * 365;
     private static final int MAX_BUCKET_WARNINGS = 5;
 
     Optional<String> activationProblem(Policy policy) {
-        try {
-            if (policy.dependsOnDerivedFacts() || policy.retains()) {
-                // A node of the last release would freeze the policy.
-                directory.levels().require(FormatLevel.V25, "a rule with folders, reads, calendar dates or \"retain\"");
-            }
-        } catch (ObjectStoreException.UpgradeUnfinished e) {
-            return Optional.of(String.valueOf(e.getMessage()));
-        }
         // The setting's years have 365 days.
         long days = longestRetention.toDays();
         return policy.rules().stream()

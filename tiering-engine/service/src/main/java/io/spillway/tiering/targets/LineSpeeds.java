@@ -14,8 +14,6 @@ import java.util.stream.Stream;
 
 import io.spillway.cloud.api.probe.LineSpeed;
 import io.spillway.cloud.api.provider.TargetOptions;
-import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.registry.TargetRecords;
@@ -28,7 +26,7 @@ import io.spillway.policy.Budget;
 import io.spillway.policy.forecast.Conditions;
 
 /** The last measurement of each target's line, and the durations that plans derive from it. */
-public record LineSpeeds(StateStore stateStore, TargetRecords targets, FormatLevels levels, InstantSource clock) {
+public record LineSpeeds(StateStore stateStore, TargetRecords targets, InstantSource clock) {
     private static final RowCodec<Stored> ROWS = RowLayout.LINE_SPEED.ofFields(
             (_, row) -> new Stored(row.time("at"),
                     new LineSpeed(Duration.parse(row.text("round-trip")), row.number("connection-upload"),
@@ -50,12 +48,7 @@ public record LineSpeeds(StateStore stateStore, TargetRecords targets, FormatLev
         }
     }
 
-    public void requireStorable() throws ObjectStoreException {
-        levels.require(FormatLevel.V25, "measuring the line");
-    }
-
     public void save(TargetRecord target, LineSpeed speed) throws ObjectStoreException {
-        requireStorable();
         TypedTable<Stored> rows = ROWS.in(stateStore);
         rows.put(target.name(), new Stored(clock.instant().truncatedTo(ChronoUnit.SECONDS), speed, locationId(target)));
         for (String row : rows.ids()) {

@@ -9,7 +9,6 @@ import io.spillway.cloud.api.provider.TargetProvider;
 import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.alarm.AlarmKind;
 import io.spillway.cluster.api.alarm.AlarmSubject;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
@@ -94,7 +93,7 @@ public final class MountMonitor implements AutoCloseable {
             MISSING_MOUNTS_ROWS.in(directory.stateStore()).put(self.toString(), lacks);
         }
         boolean denied = mounts.contains(TargetProvider.Mount.ACCESS_DENIED);
-        if (denied != isDenied(self) && directory.levels().current().isAtLeast(FormatLevel.V25)) {
+        if (denied != isDenied(self)) {
             ACCESS_DENIED_ROWS.in(directory.stateStore()).put(self.toString(), denied);
         }
         updateAlarm(folders);

@@ -25,7 +25,6 @@ import io.spillway.cloud.api.provider.InvalidTargetException;
 import io.spillway.cloud.api.provider.TargetOptions;
 import io.spillway.cloud.api.provider.TargetProvider;
 import io.spillway.cluster.api.account.CredentialsException;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.directory.SealedTarget;
@@ -250,11 +249,6 @@ public final class RestoreSource implements AutoCloseable {
                 .forEach(same -> settings.put(TargetProviders.FINGERPRINT, same.fingerprint()));
     }
 
-    /** Whether its record pins the fingerprint, which releases below format level 25 cannot use. */
-    public boolean hasNewEndpoint() {
-        return settings.containsKey(TargetProviders.FINGERPRINT);
-    }
-
     /** Returns the target without keys. */
     public Target target() {
         String pinned = settings.get(TargetProviders.FINGERPRINT);
@@ -282,19 +276,16 @@ public final class RestoreSource implements AutoCloseable {
      * Builds the restored node's record of this target.
      *
      * @param former the lost node's settings, whose costs, limits and network options apply unless overridden
-     * @param level the restored appliance's format level
      */
-    public TargetRecord record(Owner owner, Map<String, String> former, FormatLevel level) {
+    public TargetRecord record(Owner owner, Map<String, String> former) {
         return new TargetRecord(request.name(), request.type(), target().fingerprint(), owner.epoch(),
-                mergeSettings(request, settings, former, level), request.credentials());
+                mergeSettings(request, settings, former), request.credentials());
     }
 
     static Map<String, String> mergeSettings(TargetRequest request, Map<String, String> settings,
-            Map<String, String> former,
-            FormatLevel level) {
+            Map<String, String> former) {
         Map<String, String> all = new HashMap<>(settings);
-        if (request.setting(TargetOptions.PROXY).isEmpty()
-                && (!former.isEmpty() || !level.isAtLeast(FormatLevel.V24))) {
+        if (request.setting(TargetOptions.PROXY).isEmpty() && !former.isEmpty()) {
             // The default served only to fetch the backups.
             all.remove(TargetOptions.PROXY);
         }

@@ -8,54 +8,45 @@ import java.util.Optional;
 
 import io.spillway.cloud.api.provider.TargetProvider;
 import io.spillway.cluster.api.account.Secret;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Until an upgrade is finished, no target gets a setting that the release before would ignore. No service is asked here. */
+/** A target keeps its settings when it is added again or restored. No service is asked here. */
 final class TargetDiscoveryTest {
     private static final Map<String, String> OF_FORMAT_23 = Map.of("bucket", "archive", "prefix", "", "region",
             "us-east-1", "stored-class", "STANDARD", "endpoint", "http://127.0.0.1:1");
 
-    private static Map<String, String> addAgain(FormatLevel level, Map<String, String> kept, Map<String, String> given)
-            throws Exception {
+    private static Map<String, String> addAgain(Map<String, String> kept, Map<String, String> given) throws Exception {
         var providers = new TargetProviders(Path.of("unused"), List.of());
         TargetProvider provider = providers.of("s3");
         TargetRecord known = new TargetRecord("cold", "s3", "f", 1, kept,
                 Map.of("aws_access_key_id", new Secret("id"), "aws_secret_access_key", new Secret("secret")));
         TargetRequest request = new TargetRequest("cold", "s3", given, Map.of()).withDefaultsFrom(known, provider);
-        return new TargetDiscovery(providers, () -> level).complete(request,
-                provider.settings(providers.options(request)),
+        return new TargetDiscovery(providers).complete(request, provider.settings(providers.options(request)),
                 Optional.of(known));
     }
 
-    @ParameterizedTest
-    @EnumSource(FormatLevel.class)
-    void aTargetOfFormat23KeepsItsSettingsWhenItIsAddedAgain(FormatLevel level) throws Exception {
-        assertThat(addAgain(level, OF_FORMAT_23, Map.of())).isEqualTo(OF_FORMAT_23);
+    @Test
+    void aTargetOfFormat23KeepsItsSettingsWhenItIsAddedAgain() throws Exception {
+        assertThat(addAgain(OF_FORMAT_23, Map.of())).isEqualTo(OF_FORMAT_23);
     }
 
     @ParameterizedTest
     @CsvSource({"aws-chain,on", "proxy,none", "aws-profile,archive", "proxy,http://127.0.0.1:3128"})
-    void aNewSettingWaitsForLevel24(String name, String value) throws Exception {
-        assertThatThrownBy(() -> addAgain(FormatLevel.BASE, OF_FORMAT_23, Map.of(name, value)))
-                .hasMessageContaining("--" + name).hasMessageContaining("upgrade finish");
-        assertThat(addAgain(FormatLevel.V24, OF_FORMAT_23, Map.of(name, value))).containsEntry(name, value);
+    void aTargetOfFormat23TakesNewSettings(String name, String value) throws Exception {
+        assertThat(addAgain(OF_FORMAT_23, Map.of(name, value))).containsEntry(name, value);
     }
 
     @Test
-    void aDialectWaitsForLevel24AndIsKeptThen() throws Exception {
+    void aDialectIsKept() throws Exception {
         Map<String, String> garage = new HashMap<>(OF_FORMAT_23);
         garage.put("dialect", "no-conditions,no-trailers,stray-version-ids");
 
-        assertThatThrownBy(() -> addAgain(FormatLevel.BASE, garage, Map.of())).hasMessageContaining("differs from AWS");
-        assertThat(addAgain(FormatLevel.V24, garage, Map.of())).isEqualTo(garage);
+        assertThat(addAgain(garage, Map.of())).isEqualTo(garage);
     }
 
     @ParameterizedTest
@@ -65,8 +56,7 @@ final class TargetDiscoveryTest {
         former.compute("proxy", (_, _) -> before);
         former.put("dialect", "no-trailers");
 
-        Map<String, String> restored = restored(given == null ? Map.of() : Map.of("proxy", given), former,
-                FormatLevel.V24);
+        Map<String, String> restored = restored(given == null ? Map.of() : Map.of("proxy", given), former);
 
         assertThat(restored.get("proxy")).isEqualTo(after);
         assertThat(restored).as("the marker outranks the backup").doesNotContainKey("dialect");
@@ -76,8 +66,8 @@ final class TargetDiscoveryTest {
     void aRestoreGoesOnUploadingIntoTheFormerClassUnlessOneIsGiven() {
         Map<String, String> former = Map.of("class", "GLACIER", "stored-class", "GLACIER");
 
-        assertThat(restored(Map.of(), former, FormatLevel.V24)).containsAllEntriesOf(former);
-        assertThat(restored(Map.of("class", "STANDARD"), former, FormatLevel.V24)).containsEntry("stored-class",
+        assertThat(restored(Map.of(), former)).containsAllEntriesOf(former);
+        assertThat(restored(Map.of("class", "STANDARD"), former)).containsEntry("stored-class",
                 "STANDARD");
     }
 
@@ -85,20 +75,19 @@ final class TargetDiscoveryTest {
     void aRestoreKeepsARegionThatTheServiceDoesNotTell() {
         Map<String, String> former = Map.of("region", "eastus", "redundancy", "Standard_GRS");
 
-        assertThat(RestoreSource.mergeSettings(new TargetRequest("cold", "azure", Map.of(), Map.of()), Map.of(), former,
-                FormatLevel.V25)).isEqualTo(former);
-        assertThat(restored(Map.of(), former, FormatLevel.V25)).containsEntry("region", "us-east-1");
+        assertThat(
+                RestoreSource.mergeSettings(new TargetRequest("cold", "azure", Map.of(), Map.of()), Map.of(), former))
+                .isEqualTo(former);
+        assertThat(restored(Map.of(), former)).containsEntry("region", "us-east-1");
     }
 
     @Test
-    void aRestoreUnderANewNameTakesTheDefaultProxyOfItsLevel() {
-        assertThat(restored(Map.of(), Map.of(), FormatLevel.BASE)).isEqualTo(OF_FORMAT_23);
-        assertThat(restored(Map.of(), Map.of(), FormatLevel.V24)).containsEntry("proxy", "environment");
+    void aRestoreUnderANewNameTakesTheDefaultProxy() {
+        assertThat(restored(Map.of(), Map.of())).containsEntry("proxy", "environment");
     }
 
-    private static Map<String, String> restored(Map<String, String> given, Map<String, String> former,
-            FormatLevel level) {
+    private static Map<String, String> restored(Map<String, String> given, Map<String, String> former) {
         return RestoreSource.mergeSettings(new TargetRequest("cold", "s3", given, Map.of()),
-                TargetDiscovery.withDefaultProxy(OF_FORMAT_23), former, level);
+                TargetDiscovery.withDefaultProxy(OF_FORMAT_23), former);
     }
 }

@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.imports.DirectPack;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -58,8 +57,7 @@ public record EngineDirectTargets(PolicyRegistry policies, PolicyScheduler runs,
     /** A second site would have to download each object from the target again, and the provider bills that. */
     private boolean isAllowed(TransferRequest request, PolicyVersion policy) {
         Instant now = clock.instant();
-        return directory.levels().current().isAtLeast(FormatLevel.V26) && registry.sites().isEmpty()
-                && isInForce(request, policy)
+        return registry.sites().isEmpty() && isInForce(request, policy)
                 && runs.nextRunTime(policy.policy().name()).isPresent() && !policy.policy().window().nextOpenTime(now)
                         .isAfter(now);
     }

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 import io.spillway.cloud.api.network.Network;
 import io.spillway.cloud.api.network.Route;
@@ -85,13 +84,6 @@ public final class NetworkSettings {
                 ? new Route.Proxied(proxy.host(), proxy.port(), login)
                 : route,
                 Optional.ofNullable(settings.get(TargetOptions.CA)).map(Network::certificates).orElse(List.of()));
-    }
-
-    /** Implements {@link TargetProvider#newerThanFormat23} for the network settings. */
-    public static Optional<String> newerThanFormat23(Map<String, String> settings) {
-        return Stream.of(TargetOptions.PROXY, TargetOptions.CA)
-                .filter(name -> settings.containsKey(name) && !settings.get(name).equals(ENVIRONMENT)).findFirst()
-                .map(name -> "--" + name);
     }
 
     public static List<String> details(Network network) {

@@ -31,11 +31,6 @@ public interface TargetProvider {
         return installed().stream().filter(provider -> provider.type().equals(type)).findFirst();
     }
 
-    /** The lowest format level whose releases have this type. */
-    default int formatLevel() {
-        return 23;
-    }
-
     TargetForm form();
 
     /**
@@ -86,9 +81,6 @@ public interface TargetProvider {
             throws InvalidTargetException, CloudException {
         return settings;
     }
-
-    /** Names a setting that the release of format 23 would ignore or misread, if there is one. */
-    Optional<String> newerThanFormat23(Map<String, String> settings);
 
     /**
      * Opens the target without sending a request.

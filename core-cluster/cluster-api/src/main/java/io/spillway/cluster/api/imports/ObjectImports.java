@@ -52,8 +52,8 @@ public interface ObjectImports {
     Batch beginBatch(RequestContext context, ContainerName container) throws ObjectStoreException;
 
     /**
-     * Begins a batch whose objects are stored only in a pack. It takes objects without locks or parts, from sources that
-     * know their length and announce no checksum. Below level 27, it takes only new keys.
+     * Begins a batch whose objects are stored only in a pack. It takes objects without locks or parts, from sources
+     * that know their length and announce no checksum. Below level 27, it takes only new keys.
      */
     Batch beginPack(RequestContext context, ContainerName container, DirectPack pack) throws ObjectStoreException;
 

@@ -8,8 +8,6 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.registry.TargetRecords;
@@ -23,7 +21,7 @@ import io.spillway.tiering.TierException;
 /**
  * Stores the prices that operators enter. A row holds the day of entry, then a line {@code KEY=VALUE} for each setting.
  */
-public record EnteredPrices(StateStore stateStore, TargetRecords targets, FormatLevels levels, InstantSource clock) {
+public record EnteredPrices(StateStore stateStore, TargetRecords targets, InstantSource clock) {
     private static final RowCodec<Dated> ROWS = RowLayout.PRICE.of((_, text) -> parse(text),
             row -> Notation.LINES.join(Stream
                     .concat(Stream.of(row.day), row.price.settings().entrySet().stream().map(Object::toString))
@@ -44,12 +42,7 @@ public record EnteredPrices(StateStore stateStore, TargetRecords targets, Format
         return stateStore.list(ROWS.prefix()).toString();
     }
 
-    public void requireStorable() throws ObjectStoreException {
-        levels.require(FormatLevel.V25, "entering prices");
-    }
-
     public void set(String target, EnteredPrice price) throws TierException, ObjectStoreException {
-        requireStorable();
         if (targets.find(target).isEmpty()) {
             throw new TierException("there is no target " + target + "; see: spillway target list");
         }

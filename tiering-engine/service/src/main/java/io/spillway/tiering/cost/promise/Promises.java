@@ -16,8 +16,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.StateStore;
@@ -58,7 +56,6 @@ public final class Promises implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Promises.class);
 
     private final StateStore stateStore;
-    private final FormatLevels levels;
     private final NodeId node;
     private final BooleanSupplier isLeader;
     private final PolicyVersions policies;
@@ -104,11 +101,10 @@ public final class Promises implements AutoCloseable {
      */
     public record Comparison(Promise promise, int days, Figures actual, List<String> others) {}
 
-    public Promises(StateStore stateStore, FormatLevels levels, NodeId node, BooleanSupplier isLeader,
+    public Promises(StateStore stateStore, NodeId node, BooleanSupplier isLeader,
             PolicyVersions policies,
             PriceCatalog prices, Meters meters, Clock clock) {
         this.stateStore = stateStore;
-        this.levels = levels;
         this.node = node;
         this.isLeader = isLeader;
         this.policies = policies;
@@ -127,7 +123,7 @@ public final class Promises implements AutoCloseable {
     public synchronized void saveForecast(PolicyVersion version, Bill bill, BillingTerms terms) {
         String policy = version.policy().name();
         Optional<TrafficLog> log = bill.prognosis().traffic().filter(traffic -> !traffic.targets().isEmpty());
-        if (log.isPresent() && levels.current().isAtLeast(FormatLevel.V25) && find(policy).isEmpty()) {
+        if (log.isPresent() && find(policy).isEmpty()) {
             try {
                 savedReadings.put(policy, read());
                 FORECAST_ROWS.in(stateStore).put(policy,

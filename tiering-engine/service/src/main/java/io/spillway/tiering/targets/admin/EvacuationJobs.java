@@ -24,7 +24,7 @@ import io.spillway.tier.targets.Targets.Evacuation;
 import io.spillway.tiering.TierException;
 
 /**
- * Presents evacuations as jobs. The evacuation itself is a target setting, as in format 24, by which each metadata
+ * Presents evacuations as jobs. The evacuation itself is a target setting, by which each metadata
  * group's leader moves its own buckets. The job's row adds progress, and outlives the setting.
  */
 public final class EvacuationJobs extends JobRunner<EvacuationJobs.Progress> {

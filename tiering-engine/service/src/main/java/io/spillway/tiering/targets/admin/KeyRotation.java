@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 import io.spillway.cloud.api.CloudException;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.object.ObjectRef;
@@ -32,7 +31,6 @@ public final class KeyRotation {
     private final TargetRecords records;
     private final MasterKeyRotation masterKey;
     private final LockedObjects lockedObjectFinder;
-    private final Supplier<FormatLevel> level;
 
     /** Finds an object of an account of which a version is locked now. */
     @FunctionalInterface
@@ -41,8 +39,7 @@ public final class KeyRotation {
     }
 
     public KeyRotation(AccountKeys keys, OpenTargets open, TargetRecords records, MasterKeyRotation masterKey,
-            LockedObjects lockedObjectFinder, Supplier<FormatLevel> level) {
-        this.level = level;
+            LockedObjects lockedObjectFinder) {
         this.lockedObjectFinder = lockedObjectFinder;
         this.masterKey = masterKey;
         this.keys = keys;
@@ -130,11 +127,6 @@ public final class KeyRotation {
             throw new TierException("the master key was not renewed: the key files " + keys.damagedFiles()
                     + " are damaged, and only the current master key opens good copies of them; put those back and"
                     + " restart first");
-        }
-        if (keys.master().configuredVaultKey().isPresent() && !level.get().isAtLeast(FormatLevel.V24)) {
-            throw new TierException(
-                    "older releases cannot read a master key that Vault wraps; first run: spillway cluster"
-                            + " upgrade finish");
         }
         masterKey.run();
     }

@@ -22,7 +22,6 @@ import io.spillway.cloud.api.probe.ProbeReport;
 import io.spillway.cloud.api.probe.ProbeStep;
 import io.spillway.cloud.api.probe.TargetProbe;
 import io.spillway.cloud.api.provider.TargetOptions;
-import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.FileSystemId;
@@ -71,8 +70,7 @@ public final class TargetAdministration {
     private final TargetRegistrar registrar;
 
     public TargetAdministration(TargetRecords records, TargetProviders providers, OpenTargets open,
-            TargetReferences use, ClusterId cluster, AccountKeys keys, Supplier<List<AccountName>> accounts,
-            FormatLevels levels) {
+            TargetReferences use, ClusterId cluster, AccountKeys keys, Supplier<List<AccountName>> accounts) {
         this.records = records;
         this.providers = providers;
         this.open = open;
@@ -80,7 +78,7 @@ public final class TargetAdministration {
         this.places = new TargetRecognizer(records, open, use, cluster);
         this.cluster = cluster;
         this.keys = keys;
-        this.registrar = new TargetRegistrar(records, providers, open, use, places, cluster, keys, levels, accounts,
+        this.registrar = new TargetRegistrar(records, providers, open, use, places, cluster, keys, accounts,
                 this::describe);
     }
 

@@ -55,8 +55,7 @@ public final class TargetProbes {
     }
 
     /** Begins a probe that also measures the line, and stores the result. */
-    public Probe beginWithLine(String target, TargetProbe.Depth depth) throws TierException, ObjectStoreException {
-        lines.requireStorable();
+    public Probe beginWithLine(String target, TargetProbe.Depth depth) throws TierException {
         return begin(target, depth, Optional.of(targets.lineProbe(target)));
     }
 

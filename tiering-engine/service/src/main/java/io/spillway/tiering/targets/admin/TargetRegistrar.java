@@ -24,8 +24,6 @@ import io.spillway.cloud.api.probe.TargetProbe;
 import io.spillway.cloud.api.provider.InvalidTargetException;
 import io.spillway.cloud.api.provider.TargetOptions;
 import io.spillway.cloud.api.provider.TargetProvider;
-import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.FileSystemId;
@@ -63,12 +61,11 @@ final class TargetRegistrar {
     private final TargetRecognizer places;
     private final ClusterId cluster;
     private final AccountKeys keys;
-    private final FormatLevels levels;
     private final Supplier<List<AccountName>> accounts;
     private final BiFunction<TargetRecord, List<String>, TargetDescription> describer;
 
     TargetRegistrar(TargetRecords records, TargetProviders providers, OpenTargets open, TargetReferences use,
-            TargetRecognizer places, ClusterId cluster, AccountKeys keys, FormatLevels levels,
+            TargetRecognizer places, ClusterId cluster, AccountKeys keys,
             Supplier<List<AccountName>> accounts, BiFunction<TargetRecord, List<String>, TargetDescription> describer) {
         this.records = records;
         this.providers = providers;
@@ -77,7 +74,6 @@ final class TargetRegistrar {
         this.places = places;
         this.cluster = cluster;
         this.keys = keys;
-        this.levels = levels;
         this.accounts = accounts;
         this.describer = describer;
     }
@@ -128,7 +124,7 @@ final class TargetRegistrar {
         String fingerprint = identify(provider, request, place, address);
         Optional<TargetRecord> known = findExisting(request, fingerprint);
         Map<String, String> settings = new HashMap<>(
-                new TargetDiscovery(providers, levels).complete(request, place, known));
+                new TargetDiscovery(providers).complete(request, place, known));
         request.setting(TargetOptions.CLASS).ifPresent(shown -> settings.putIfAbsent(TargetOptions.CLASS, shown));
         settings.put(TargetRequest.ENCRYPTION, encryption.toString());
         settings.put(TargetRequest.COMPRESSION, request.compression());
@@ -156,9 +152,6 @@ final class TargetRegistrar {
                 fingerprint = places.identify(request.name(), place, store, Optional.empty());
             }
             if (!fingerprint.equals(address)) {
-                if (known.isEmpty()) {
-                    levels.require(FormatLevel.V25, "a new endpoint for a target");
-                }
                 settings.put(TargetProviders.FINGERPRINT, fingerprint);
             }
             if (layout == Layout.NATIVE && store.capabilities().versions() == Versions.NONE) {
@@ -242,7 +235,6 @@ final class TargetRegistrar {
             return known.map(TargetRecord::fingerprint).orElse(address);
         }
         try {
-            levels.require(FormatLevel.V25, "a new endpoint for a target");
             try (CloudStore there = TargetProviders.open(provider,
                     provider.discoverExisting(providers.options(request), place), request.credentials())) {
                 return places.identify(request.name(), place, there, known);
