@@ -269,7 +269,7 @@ final class BackupExportCommand extends ConsoleCommand implements Callable<Integ
                 .withAcceptedLosses(Set.copyOf(losses));
         try (Progress progress = new Progress(err())) {
             return new ForegroundExport(request, folder, allowed, moment.store().store(), moment.store().batchReads(),
-                    moment.store().level(), clock)
+                    clock)
                     .run(done -> progress.update(new TransferAnswer.Volume(done.objects(), done.bytes()).toString()));
         }
     }

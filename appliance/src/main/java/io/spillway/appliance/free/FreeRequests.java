@@ -8,7 +8,6 @@ import java.util.stream.Stream;
 
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.appliance.transfer.TransferRequests;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.job.JobRefusedException;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
@@ -52,7 +51,6 @@ public record FreeRequests(FreeJobs jobs, TransferRequests transfers, Rehearsals
 
     public FreeJob plan(NamespaceName namespace, WantedFreeJob wanted)
             throws Refused, JobRefusedException, ObjectStoreException {
-        directory.levels().require(FormatLevel.V26, "free-source");
         ContainerName bucket = TransferRequests.parseBucket(namespace, wanted.bucket());
         AccountName account = directory.findContainer(bucket)
                 .orElseThrow(() -> new Refused(

@@ -3,9 +3,6 @@ package io.spillway.appliance.job;
 import java.util.List;
 import java.util.Optional;
 
-import io.micronaut.context.BeanProvider;
-import io.spillway.cluster.ClusterNode;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.job.RecurringJobSettings;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -21,7 +18,7 @@ import jakarta.inject.Singleton;
 
 /** The current or last audit of each target. */
 @Singleton
-record AuditSource(TieringEngine engine, BeanProvider<ClusterNode> node) implements JobSource {
+record AuditSource(TieringEngine engine) implements JobSource {
     @Override
     public List<String> kinds() {
         return List.of("audit");
@@ -50,10 +47,8 @@ record AuditSource(TieringEngine engine, BeanProvider<ClusterNode> node) impleme
                 .withStartTime(report.began().orElseThrow())
                 .withProgress(report.count(AuditReport.Figure.OBJECTS), "remote object")
                 .withProblem(order.flatMap(RecurringJobSettings::problem).or(report::waits))
-                .blockedIf(jobs.isBlocked(AuditJobs.id(report.target()))).allowPauseAndResume(paused -> {
-                    node.get().registry().levels().require(FormatLevel.V25, "pausing an audit");
-                    jobs.configure(AuditJobs.id(report.target()), paused, 0);
-                });
+                .blockedIf(jobs.isBlocked(AuditJobs.id(report.target())))
+                .allowPauseAndResume(paused -> jobs.configure(AuditJobs.id(report.target()), paused, 0));
         report.troubles().forEach(trouble -> view.addFailures(trouble.objects(),
                 "remote objects that are " + JobView.lowerCaseName(trouble.cause())));
         Assessment audited = engine.auditor().assess(report);

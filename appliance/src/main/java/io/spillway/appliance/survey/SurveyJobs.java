@@ -10,8 +10,6 @@ import java.util.function.LongConsumer;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.SurveyAnswer;
-import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.job.JobRefusedException;
 import io.spillway.cluster.api.job.JobRun;
 import io.spillway.cluster.api.job.JobRunner;
@@ -39,18 +37,16 @@ public final class SurveyJobs extends JobRunner<SurveyJob> {
     private final AllowedFolders allowed;
     private final SmbShares smb;
     private final Prices prices;
-    private final FormatLevels levels;
 
     public interface Prices {
         PriceBooks load() throws TierException;
     }
 
-    public SurveyJobs(AllowedFolders allowed, SmbShares smb, Prices prices, FormatLevels levels, Host host) {
+    public SurveyJobs(AllowedFolders allowed, SmbShares smb, Prices prices, Host host) {
         super("survey", ROWS, FINISHED_JOBS, host);
         this.allowed = allowed;
         this.smb = smb;
         this.prices = prices;
-        this.levels = levels;
     }
 
     private static SurveyJob decode(String row) {
@@ -63,7 +59,6 @@ public final class SurveyJobs extends JobRunner<SurveyJob> {
 
     SurveyJob create(NamespaceName namespace, SurveyRequest request)
             throws Refused, TierException, JobRefusedException, ObjectStoreException {
-        levels.require(FormatLevel.V26, "a survey on the appliance");
         if (request.folder() == null) {
             throw new Refused("the request needs a \"folder\"");
         }

@@ -20,7 +20,6 @@ import java.util.stream.Stream;
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.AllowedFoldersAnswer;
 import io.spillway.cluster.api.format.FormatFeature;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.job.JobRefusedException;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
@@ -152,7 +151,6 @@ public final class TransferRequests {
 
     public TransferJob plan(NamespaceName namespace, WantedImport wanted)
             throws Refused, JobRefusedException, ObjectStoreException {
-        directory.levels().require(FormatLevel.V24, "import");
         String source = requireField("source", wanted.source());
         ContainerName bucket = parseBucket(namespace, wanted.bucket());
         Map<String, String> credentials = validateCredentials(wanted.credentials());
@@ -161,11 +159,9 @@ public final class TransferRequests {
             options.add(Option.ALL_FOLDERS);
         }
         if (isSet(wanted.opaqueEtags())) {
-            directory.levels().require(FormatLevel.V25, "--opaque-etags");
             options.add(Option.OPAQUE_ETAGS);
         }
         if (isSet(wanted.retainFromMtime())) {
-            directory.levels().require(FormatLevel.V25, "--retain-from-mtime");
             options.add(Option.RETAIN_FROM_MTIME);
         }
         Route route;
@@ -227,7 +223,6 @@ public final class TransferRequests {
 
     public TransferJob plan(NamespaceName namespace, WantedOffload wanted)
             throws Refused, JobRefusedException, ObjectStoreException {
-        directory.levels().require(FormatLevel.V26, "offload");
         String source = requireField("source", wanted.source());
         ContainerName bucket = parseBucket(namespace, wanted.bucket());
         Set<Option> options = options(wanted.overwrite(), wanted.checksum());
@@ -267,7 +262,6 @@ public final class TransferRequests {
 
     private TransferJob plan(NamespaceName namespace, WantedPutBack wanted, Set<Option> given)
             throws Refused, JobRefusedException, ObjectStoreException {
-        directory.levels().require(FormatLevel.V26, "put-back");
         ContainerName bucket = parseBucket(namespace, wanted.bucket());
         AccountName account = directory.findContainer(bucket)
                 .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(bucket)).account();

@@ -84,7 +84,7 @@ final class GatewayFactory {
                 new RequestFunctions(functions, invoker, Runtime.getRuntime().maxMemory() / 8, clock), clock));
         RequestLog requestLog = new RequestLog(Map.of());
 
-        var classes = new TargetClasses(policies, engine, recalls, cluster.directory().levels());
+        var classes = new TargetClasses(policies, engine, recalls);
         S3Gateway gateway = shutdown.add("S3 port",
                 startGateway(cluster.store(), links.withLinkAliases(keys), classes, siteEndpoint(pairs), iam, operators,
                         request -> {

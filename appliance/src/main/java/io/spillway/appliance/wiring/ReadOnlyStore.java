@@ -15,7 +15,6 @@ import io.spillway.appliance.node.ReadOnlyView;
 import io.spillway.appliance.node.StartException;
 import io.spillway.appliance.node.VaultConnection;
 import io.spillway.cluster.ClusterNode;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.BatchReads;
 import io.spillway.cluster.api.object.ObjectFilters;
 import io.spillway.cluster.api.object.ObjectStore;
@@ -87,10 +86,6 @@ public final class ReadOnlyStore implements AutoCloseable {
 
     public BatchReads batchReads() {
         return cluster.batchReads();
-    }
-
-    public FormatLevel level() {
-        return cluster.registry().levels().current();
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.spillway.appliance.wiring;
 
 import java.util.Optional;
 
-import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -18,8 +17,7 @@ import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.recall.Recalls;
 
 /** Gives the S3 gateway the targets that stand for storage classes. */
-public record TargetClasses(PolicyRegistry policies, TieringEngine engine,
-        Recalls recalls, FormatLevels levels) implements StorageClasses {
+public record TargetClasses(PolicyRegistry policies, TieringEngine engine, Recalls recalls) implements StorageClasses {
 
     @Override
     public Destination destination(AccountName account, String storageClass) {

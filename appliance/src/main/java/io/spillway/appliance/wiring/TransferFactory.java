@@ -94,7 +94,7 @@ final class TransferFactory {
                 switch (configuration.node().profile()) {
                     case SMALL -> 16;
                     case NORMAL -> Math.clamp(cluster.conscience().bulkWriteConcurrency(), 32, 128);
-                }, clock, cluster.directory().levels());
+                }, clock);
         TransferJobs jobs = shutdown.add("imports and exports", new TransferJobs(store, transfers,
                 new JobRunner.Host(cluster.directory().stateStore(), cluster.directory()::isLeader, clock),
                 (subject, message) -> message.ifPresentOrElse(text -> alarms.raise(subject, text),
@@ -138,7 +138,6 @@ final class TransferFactory {
     SurveyJobs surveys(SmbShares smb, PriceCatalog prices, TargetProviders providers, TargetRecords targets) {
         return shutdown.add("surveys", new SurveyJobs(allowedFolders(TransferConfiguration.IMPORT_FOLDERS,
                 configuration.transfer().importFolders(), () -> providers.ownFolders(targets)), smb, prices::books,
-                cluster.directory().levels(),
                 new JobRunner.Host(cluster.directory().stateStore(), cluster.directory()::isLeader, clock)));
     }
 

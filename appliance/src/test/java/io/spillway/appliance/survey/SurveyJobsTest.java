@@ -10,7 +10,6 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.job.JobContract;
 import io.spillway.cluster.api.job.JobRunner;
 import io.spillway.cluster.api.name.NamespaceName;
-import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.share.smb.SmbShares;
@@ -28,14 +27,13 @@ class SurveyJobsTest implements JobContract {
     @TempDir
     private Path folder;
 
-    private FormatLevel level = FormatLevel.V26;
-
     @AutoClose
     private final SurveyJobs jobs = new SurveyJobs(
             new AllowedFolders("import.folders", () -> List.of(folder.resolve("share")), List::of),
-            new SmbShares(new StateStore.InMemoryStateStore(), () -> level, InstantSource.system()),
+            new SmbShares(new StateStore.InMemoryStateStore(), () -> FormatLevel.OLDEST_RUNNING,
+                    InstantSource.system()),
             PriceBooks::builtIn,
-            () -> level, new JobRunner.Host(new StateStore.InMemoryStateStore(), () -> true, InstantSource.system()));
+            new JobRunner.Host(new StateStore.InMemoryStateStore(), () -> true, InstantSource.system()));
 
     @BeforeEach
     void createShare() throws IOException {
@@ -63,13 +61,11 @@ class SurveyJobsTest implements JobContract {
     }
 
     @Test
-    void aSurveyNeedsAnAllowedFolderAndTheFormatLevelAndStaysInItsNamespace() throws Exception {
+    void aSurveyNeedsAnAllowedFolderAndStaysInItsNamespace() throws Exception {
         create();
         assertThat(jobs.listIn(new NamespaceName("other"))).isEmpty();
         Path link = Files.createSymbolicLink(folder.resolve("share/up"), folder);
         assertThatThrownBy(() -> survey(link)).hasMessageContaining("not in import.folders");
-        level = FormatLevel.V25;
-        assertThatThrownBy(this::create).isInstanceOf(ObjectStoreException.UpgradeUnfinished.class);
     }
 
     @Test

@@ -54,7 +54,6 @@ public record Finding(Kind kind, String name, String detail) {
         WITHHELD(false, "copied without what the source does not let this import read"),
 
         UNLISTED(false, "omitted or misplaced by one of the source's listings: found by another"),
-        /** From format level 26. */
         ACL_UNKNOWN(false, "imported by a release that kept no ACLs: the copy of a file that had one may grant more"),
         KEPT(false, "differ from their archived copies: left as they are on the share"),
         SNAPSHOT_FOLDER(false, "snapshot folders and recycle bins: left out; --include-snapshots copies them"),
@@ -96,13 +95,8 @@ public record Finding(Kind kind, String name, String detail) {
         /** Whether "the copy matches the source" holds only with this exception. */
         public boolean isCaveat() {
             return this == UNVERIFIED || this == OWNER_NOT_SET
-                    || (needsLevel25() && this != UNLISTED && this != SNAPSHOT_FOLDER && this != FREED_EARLIER
-                            && !problem);
-        }
-
-        /** Whether format 24 cannot read this name. */
-        public boolean needsLevel25() {
-            return compareTo(DIFFERENT) > 0;
+                    || (compareTo(DIFFERENT) > 0 && !problem && this != UNLISTED && this != SNAPSHOT_FOLDER
+                            && this != FREED_EARLIER);
         }
 
         /** Returns the report's description of this kind and how it is handled. */

@@ -116,16 +116,6 @@ public final class Tally {
         findings.add(new Finding(kind, name, detail));
     }
 
-    /**
-     * Format 24 has no caveats. A copy without its versions, locks or tags is no match, so that one becomes a problem.
-     */
-    public void reduceToFormat24() {
-        findings.stream().filter(one -> one.kind() == Finding.Kind.WITHHELD && !one.detail().startsWith("ACL")).toList()
-                .forEach(one -> report(Finding.Kind.UNREADABLE, one.name(), "only this part: " + one.detail()));
-        found.keySet().removeIf(Finding.Kind::needsLevel25);
-        findings.removeIf(finding -> finding.kind().needsLevel25());
-    }
-
     /** Adds the other's numbers, but not its list of findings. */
     public Tally addAll(Tally other) {
         other.amounts.forEach(this::add);

@@ -54,11 +54,11 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
         CHECKSUM,
         /** Stores an object for every folder, not only for empty ones. */
         ALL_FOLDERS,
-        /** Accepts bytes that contradict their ETag if a second download gives the same. From format level 25. */
+        /** Accepts bytes that contradict their ETag if a second download gives the same. */
         OPAQUE_ETAGS,
-        /** Counts the bucket's default retention from each object's own date. From format level 25. */
+        /** Counts the bucket's default retention from each object's own date. */
         RETAIN_FROM_MTIME,
-        /** Lets an offload enter snapshot folders. From format level 26. */
+        /** Lets an offload enter snapshot folders. */
         SNAPSHOTS,
         /** The export's folder was created for it, and gets the permissions of the source's. From format level 27. */
         NEW_FOLDER,
@@ -73,7 +73,7 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
     }
 
     /**
-     * The terms of an offload, which stay the same for all its passes. From format level 26.
+     * The terms of an offload, which stay the same for all its passes.
      *
      * @param version the version of the policy that selects the files
      * @param mounts the mount points at, above and below the share that must be mounted

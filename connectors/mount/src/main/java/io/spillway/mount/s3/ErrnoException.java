@@ -53,9 +53,9 @@ public final class ErrnoException extends IOException {
                 "the store answered " + status + " " + code + " for " + object + ": " + error.text("Message"));
     }
 
-    /** A function's refusal has no code of its own, and nodes of format 25 identify it only by its message. */
+    /** A function's refusal has no code of its own. */
     private static boolean isFunctionRefusal(Xml error) {
-        return error.text("Reason").equals("FunctionRefused") || error.text("Message").contains("function ");
+        return error.text("Reason").equals("FunctionRefused");
     }
 
     public Errno errno() {

@@ -10,10 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class ErrnoExceptionTest {
     @Test
-    void aFunctionsRefusalIsRecognisedWithOrWithoutAReason() throws IOException {
+    void aFunctionsRefusalIsRecognisedByItsReason() throws IOException {
         assertThat(translateInvalidRequest("<Reason>FunctionRefused</Reason>")).isEqualTo(Errno.EPERM);
-        assertThat(translateInvalidRequest("<Message>function scan rejected the object: a virus</Message>"))
-                .isEqualTo(Errno.EPERM);
         assertThat(translateInvalidRequest("<Message>a checksum is missing</Message>")).isEqualTo(Errno.EIO);
     }
 

@@ -5,11 +5,8 @@ import java.io.OutputStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.concurrent.Semaphore;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -292,16 +289,5 @@ class ClientDefaultsTest {
                 send(new RawRequest("POST", "/bucket/k?uploads=").header("x-amz-storage-class", "ONEZONE_IA")).body())
                 .contains("AccessDenied", "spillway target accounts near --add default");
         assertThat(send(new RawRequest("GET", "/bucket/k")).status()).isEqualTo(404);
-    }
-
-    @Test
-    void aLifecycleRuleNamesATargetOnlyAfterTheUpgradeIsFinished() throws Exception {
-        String rules = "<LifecycleConfiguration><Rule><Status>Enabled</Status><Filter/><Transition><Days>1</Days>"
-                + "<StorageClass>shelf</StorageClass></Transition></Rule></LifecycleConfiguration>";
-        byte[] md5 = MessageDigest.getInstance("MD5").digest(rules.getBytes(StandardCharsets.UTF_8));
-
-        assertThat(send(new RawRequest("PUT", "/bucket?lifecycle=")
-                .header("content-md5", Base64.getEncoder().encodeToString(md5))
-                .body(rules)).body()).contains("upgrade finish");
     }
 }

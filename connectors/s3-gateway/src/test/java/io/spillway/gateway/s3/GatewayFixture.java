@@ -16,8 +16,6 @@ import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.IamApi;
 import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.account.Secret;
-import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -126,11 +124,6 @@ public final class GatewayFixture implements AutoCloseable {
                 case "ONEZONE_IA" -> new Destination.Closed("near");
                 default -> new Destination.Missing();
             };
-        }
-
-        @Override
-        public FormatLevels levels() {
-            return () -> FormatLevel.V23;
         }
 
         @Override

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectContent;
@@ -174,8 +173,7 @@ final class ExportItem implements Item {
     }
 
     private void warnOfUnknownAcl(ExportedFile file, Tally tally) {
-        file.attributes().findUnknownAcl().ifPresent(detail -> tally
-                .report(export.level.isAtLeast(FormatLevel.V26) ? Kind.ACL_UNKNOWN : Kind.ACL, name, detail));
+        file.attributes().findUnknownAcl().ifPresent(detail -> tally.report(Kind.ACL_UNKNOWN, name, detail));
     }
 
     private void reportArchived(Tally tally) {

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.BucketAsOf;
 import io.spillway.cluster.api.object.ObjectStat;
@@ -53,14 +52,12 @@ public final class FolderExport implements Transfer {
     private final AllowedFolders allowed;
     final Bucket bucket;
     final Throttle throttle;
-    final FormatLevel level;
     private final FetchBudget memory = new FetchBudget();
 
     /** @param selectedPath the only file or folder below the prefix to write; empty for all */
     public FolderExport(TransferRequest request, String selectedPath, Folder folder, AllowedFolders allowed,
-            Bucket bucket, Throttle throttle, FormatLevel level) {
+            Bucket bucket, Throttle throttle) {
         this.selectedPath = selectedPath;
-        this.level = level;
         this.request = request;
         this.folder = folder;
         this.allowed = allowed;

@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.BatchReads;
@@ -55,7 +54,7 @@ public final class ForegroundExport {
 
     /** If the request's prefix names an object and no folder, that one file is exported. */
     public ForegroundExport(TransferRequest request, TransferRequest.Folder folder, AllowedFolders allowed,
-            ObjectStore store, BatchReads reads, FormatLevel level, InstantSource clock) throws ObjectStoreException {
+            ObjectStore store, BatchReads reads, InstantSource clock) throws ObjectStoreException {
         this.request = request;
         this.clock = clock;
         excludes = request.newExcludes();
@@ -65,8 +64,8 @@ public final class ForegroundExport {
         Bucket above = openBucket(parent, store, reads);
         Optional<ObjectKey> file = name.isEmpty() || above.hasFolder(name) ? Optional.empty() : above.key(name);
         export = file.isPresent() && above.current(file.get()).isPresent()
-                ? new FolderExport(parent, name, folder, allowed, above, throttle, level)
-                : new FolderExport(request, "", folder, allowed, openBucket(request, store, reads), throttle, level);
+                ? new FolderExport(parent, name, folder, allowed, above, throttle)
+                : new FolderExport(request, "", folder, allowed, openBucket(request, store, reads), throttle);
     }
 
     /** Whatever cannot be read counts as lost, because nothing would repair it while the command waits. */

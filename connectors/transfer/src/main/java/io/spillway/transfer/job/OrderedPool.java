@@ -46,7 +46,7 @@ final class OrderedPool implements AutoCloseable {
         void apply(Item item, Tally tally) throws TransferException, ObjectStoreException;
     }
 
-    record Result(String name, String cursor, Tally tally) {}
+    record Result(String cursor, Tally tally) {}
 
     private record Pending(String name, String cursor, int weight, Future<Tally> tally) {}
 
@@ -120,7 +120,7 @@ final class OrderedPool implements AutoCloseable {
         try {
             Tally tally = oldest.tally().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
             weight -= pending.remove().weight();
-            return Optional.of(new Result(oldest.name(), oldest.cursor(), tally));
+            return Optional.of(new Result(oldest.cursor(), tally));
         } catch (TimeoutException _) {
             return Optional.empty();
         } catch (ExecutionException e) {

@@ -264,9 +264,6 @@ final class TransferRun {
         private long counted = passed;
 
         void add(OrderedPool.Result result) {
-            if (!transfers.hasLevel25()) {
-                result.tally().reduceToFormat24();
-            }
             Map<Finding.Kind, Long> before = result.tally().findings().isEmpty()
                     ? Map.of()
                     : new HashMap<>(tally.found());
@@ -278,7 +275,7 @@ final class TransferRun {
                 }
             }
             tally.addAll(result.tally());
-            cursor = transfers.hasLevel25() ? result.cursor() : result.name();
+            cursor = result.cursor();
             if (progress.phase() == Phase.COPY) {
                 counted += result.tally().get(Tally.Count.COPIED).bytes();
                 copied.accept(result.tally().get(Tally.Count.COPIED));

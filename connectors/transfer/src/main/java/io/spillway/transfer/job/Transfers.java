@@ -2,13 +2,10 @@ package io.spillway.transfer.job;
 
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.object.BatchReads;
 import io.spillway.cluster.api.object.Containers.Versioning;
@@ -48,7 +45,7 @@ import io.spillway.transfer.s3.S3Source;
  */
 public record Transfers(ObjectStore store, ObjectImports imports, BatchReads reads, Tiering tiering,
         AllowedFolders sources, AllowedFolders destinations, ShareTransfers shares,
-        int threads, InstantSource clock, FormatLevels levels) {
+        int threads, InstantSource clock) {
     /** A plan's verdict on a file is older than this by the end of its walk anyway. */
     private static final Duration PLAN_EVIDENCE_AGE = Duration.ofMillis(200);
 
@@ -78,7 +75,7 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
             case Route.FromFolder(Folder folder) -> new FolderImport(request, LocalTree.of(folder, sources), bucket,
                     writer, forecast, throttle, tiering.directTargets(), walk);
             case Route.ToFolder(Folder folder) ->
-                new FolderExport(request, "", folder, destinations, bucket, throttle, levels.current());
+                new FolderExport(request, "", folder, destinations, bucket, throttle);
             case Route.FromS3 s3 ->
                 new S3Import(request, new S3Source(s3, credentials, throttle), bucket, writer, forecast, throttle);
         };
@@ -105,15 +102,6 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
         }
         Tiering.Capacity capacity = tiering.capacity();
         long headroom = FreeSpace.headroom(capacity);
-        return new Survey(transfer.check(), capacity.free() - headroom, headroom).withNotices(hasLevel25()
-                ? List.of()
-                : List.of(new Transfer.Notice(
-                        "Object ACLs, source encryption and what the source withholds"
-                                + " are not copied. They are counted only after spillway cluster upgrade finish.",
-                        false)));
-    }
-
-    boolean hasLevel25() {
-        return levels.current().isAtLeast(FormatLevel.V25);
+        return new Survey(transfer.check(), capacity.free() - headroom, headroom);
     }
 }

@@ -80,15 +80,8 @@ public final class AccessSettings {
 
     /** Stores the documents of a new bucket. It stays private if this fails. */
     public void storeInitialDocuments(S3Call call, Map<String, String> documents) throws ObjectStoreException {
-        try {
-            for (Map.Entry<String, String> document : documents.entrySet()) {
-                storeDocument(call, document.getKey(), document.getValue());
-            }
-        } catch (ObjectStoreException.UpgradeUnfinished e) {
-            // Format 23 accepts any ownership, which means nothing while only the owner has access.
-            if (documents.containsKey(Acl.NAME)) {
-                throw e;
-            }
+        for (Map.Entry<String, String> document : documents.entrySet()) {
+            storeDocument(call, document.getKey(), document.getValue());
         }
     }
 

@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.zip.CRC32;
 
-import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -79,7 +78,7 @@ public final class BucketDraft {
         this.bucket = bucket;
         this.settings = new DraftSettings(store, owner.account(), bucket, expected);
         this.operations = over.apply(settings.asStore(),
-                expected.changesTargets(bucket.namespace()) ? new AnyClass(classes.levels()) : classes);
+                expected.changesTargets(bucket.namespace()) ? new AnyClass() : classes);
     }
 
     /** Takes the settings of the existing bucket. */
@@ -142,7 +141,7 @@ public final class BucketDraft {
         }
     }
 
-    private record AnyClass(FormatLevels levels) implements StorageClasses {
+    private record AnyClass() implements StorageClasses {
         @Override
         public Destination destination(AccountName account, String storageClass) {
             return new Destination.Open();

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.Containers;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
@@ -76,16 +75,14 @@ public final class BucketLifecycle {
         return S3Response.of(200).withHeader(MIN_OBJECT_SIZE_HEADER, small.header());
     }
 
-    /** A class that S3 does not have must be one that listings show here. Format 23 could not read such a rule. */
-    private void requireKnownCustomClass(AccountName account, String storageClass) throws S3Exception,
-            ObjectStoreException {
+    /** A class that S3 does not have must be one that listings show here. */
+    private void requireKnownCustomClass(AccountName account, String storageClass) throws S3Exception {
         if (storageClass.equalsIgnoreCase(ObjectStat.STANDARD)
                 || Lifecycle.STORAGE_CLASSES.contains(storageClass.toUpperCase(Locale.ROOT))
                 || classes.destination(account, storageClass) instanceof Destination.Missing) {
             throw XmlInput.malformed("the StorageClass of a transition is the name of a target or one of "
                     + String.join(", ", Lifecycle.STORAGE_CLASSES) + "; it is \"" + storageClass + "\"");
         }
-        classes.levels().require(FormatLevel.V24, "a lifecycle rule that names a target");
     }
 
     private void requireDestination(AccountName account, String storageClass) throws S3Exception {

@@ -1,6 +1,5 @@
 package io.spillway.gateway.s3.storageclass;
 
-import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -26,9 +25,6 @@ public interface StorageClasses {
 
     /** False while the target of this class is being evacuated, or cannot be opened. */
     boolean acceptsObjects(NamespaceName namespace, String storageClass);
-
-    /** Lifecycle rules may name classes other than S3's from format level 24 on. */
-    FormatLevels levels();
 
     /** Whether the operator's policy of the bucket moves objects to this target. */
     boolean isUsedByPolicy(AccountName account, ContainerName bucket, String target);
