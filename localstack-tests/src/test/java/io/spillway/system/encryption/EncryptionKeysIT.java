@@ -12,7 +12,6 @@ import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.AdminApi;
 import io.spillway.system.command.CommandProcess;
-import io.spillway.system.release.Release;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -149,21 +148,6 @@ class EncryptionKeysIT {
                         () -> b.s3.listObjectsV2(list -> list.bucket(BUCKET)).keyCount() == 3);
                 b.assertText("keyless", 100_000, S3);
             }
-        }
-    }
-
-    @Test
-    @Tag("releases")
-    void aSecondaryOfFormat23NeverReceivesCiphertext() throws Exception {
-        try (Site a = new Site(Site.on(folder.resolve("a"))).withBucket();
-                Site b = new Site(Launch.on(folder.resolve("b")).of(Release.FORMAT_23.lib())).withKeyOf(a.launch)) {
-            a.replicateTo(b);
-            a.put("plain", 100, PLAIN);
-            a.ask("site", "verify");
-            a.put("encrypted", 100, S3);
-            Poll.awaitThat("the remedy", Site.SOON, () -> a.run("site", "status").out().contains("upgrade that site"));
-            b.assertText("plain", 100, PLAIN);
-            refused(404, "NoSuchKey", () -> b.get("encrypted", PLAIN));
         }
     }
 

@@ -64,7 +64,6 @@ final class Deployment {
     private final Consumer<String> log;
     private final List<AutoCloseable> resources = new ArrayList<>();
     private int names;
-    private boolean knowsProtection;
 
     /** @param options as for {@code target add} and {@code restore} */
     record Target(String namespace, String name, List<Object> options, Callable<List<String>> listing) {
@@ -88,7 +87,6 @@ final class Deployment {
     void setUp() throws Exception {
         primary = newSite(has(Feature.PREVIOUS_RELEASE) ? List.of(Release.values()).getLast().lib() : build);
         primary.growTo(plan.nodes());
-        knowsProtection = hasLevel25();
         tenants.addAll(List.of(new Tenant(Site.DEFAULT, "media"), new Tenant(Site.DEFAULT, "partner")));
         if (has(Feature.SHREDDING)) {
             tenants.add(new Tenant(Site.DEFAULT, Tenant.LEAVER));
@@ -121,8 +119,7 @@ final class Deployment {
         if (has(Feature.S3_TARGET) || has(Feature.WIDE_AREA)) {
             return s3Target(name);
         }
-        // The build that thrasher.build names may predate Azure targets.
-        if (has(Feature.AZURE_TARGET) && build.equals(PackagedAppliance.lib().toAbsolutePath())) {
+        if (has(Feature.AZURE_TARGET)) {
             Azurite azurite = own(Azurite.start());
             return new Target(Site.DEFAULT, name,
                     List.copyOf(azurite.place("site/", folder.resolve("target-credentials"))), () -> azurite.names(""));
@@ -220,9 +217,9 @@ final class Deployment {
         applyPolicy(site, tenant, name, buckets, action, "");
     }
 
-    /** Whether the tenants' policies protect their buckets. The build that thrasher.build names may predate that. */
+    /** Whether the tenants' policies protect their buckets. */
     boolean protects() {
-        return (has(Feature.PROTECTION) || has(Feature.HIDDEN_FAULTS)) && knowsProtection;
+        return has(Feature.PROTECTION) || has(Feature.HIDDEN_FAULTS);
     }
 
     /** Returns whether this run may cause faults behind the product's back, and check what it then claims. */
@@ -244,15 +241,13 @@ final class Deployment {
         Site secondary = newSite(primary.lib);
         secondary.growTo(1);
         createNamespaces(secondary);
-        boolean configured = has(Feature.CONFIGURED_SECONDARY)
-                || !hasLevel25();
+        boolean configured = has(Feature.CONFIGURED_SECONDARY);
         if (configured) {
             addTargets(secondary, "target add --read-only");
             applyPolicies(secondary);
         }
         Relay link = own(new Relay(() -> secondary.nodes.getFirst().process.s3(), latency()));
-        String add = "site add" + (configured ? "" : " --share-credentials")
-                + (hasLevel25() ? " --buckets both-*" : "");
+        String add = "site add" + (configured ? "" : " --share-credentials") + " --buckets both-*";
         for (String namespace : namespaces) {
             primary.run(namespace, add, secondary, "--as", primary,
                     "--endpoint", link.endpoint(), "--invitation",
@@ -325,11 +320,6 @@ final class Deployment {
     /** Recoveries wait for this: the losses of an earlier release are not those of the build under test. */
     boolean isUpgraded() {
         return primary.lib.equals(build);
-    }
-
-    /** Earlier releases replicate no targets and policies, and restore nothing of a former owner. */
-    boolean hasLevel25() throws Exception {
-        return primary.formatLevel() >= 25;
     }
 
     /** One way, to the S3 target and to the other site. */

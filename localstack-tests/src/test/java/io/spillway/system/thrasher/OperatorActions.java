@@ -166,7 +166,6 @@ final class OperatorActions {
                             ends.getLast()),
                     OperatorActions::hasMovedAllReadableObjects);
         }
-        // Format 24 has no "job cancel".
         Unavailable.retry(() -> on.primary.request("DELETE", "/v1/evacuations/" + ends.getFirst()));
     }
 

@@ -67,10 +67,7 @@ final class Site implements AutoCloseable {
         }
 
         private Launch launch() {
-            List<String> understood = isBuildBefore(26)
-                    ? settings.stream().map(line -> line.replace("busy-rate-limit", "beside-clients")).toList()
-                    : settings;
-            return plainLaunch(understood).of(lib).withJvmOptions(JVM);
+            return plainLaunch(settings).of(lib).withJvmOptions(JVM);
         }
 
         /** Runs some steps while this node is replaced by one in the tests' JVM whose clock is wrong. */
@@ -225,12 +222,6 @@ final class Site implements AutoCloseable {
         }
     }
 
-    /** Returns whether the build under test is a release of an earlier format. */
-    private static boolean isBuildBefore(int format) {
-        String build = System.getProperty("thrasher.build", "");
-        return build.startsWith("FORMAT_") && Integer.parseInt(build.substring("FORMAT_".length())) < format;
-    }
-
     /** Runs a command that opens a data directory. Only another build needs a process for that. */
     CommandProcess offline(String words, List<Object> options) throws Exception {
         if (lib.equals(PackagedAppliance.lib())) {
@@ -238,8 +229,7 @@ final class Site implements AutoCloseable {
         }
         List<String> command = PackagedAppliance.command(lib, PackagedAppliance.Cache.STARTUP,
                 List.of(JVM));
-        // Up to format 24, these commands have no noun.
-        command.addAll(List.of((isBuildBefore(25) ? words.replaceFirst("^(backup|node) ", "") : words).split(" ", -1)));
+        command.addAll(List.of(words.split(" ", -1)));
         options.forEach(option -> command.add(option.toString()));
         Path out = folder.resolve("command.out");
         Path err = folder.resolve("command.err");

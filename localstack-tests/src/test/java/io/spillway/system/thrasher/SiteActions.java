@@ -116,16 +116,9 @@ final class SiteActions {
         // An account's encryption key reaches the secondary only with a replicated bucket.
         on.leaverKeyStayedBehind |= on.model.buckets.stream().noneMatch(bucket -> bucket.tenant.isLeaver()
                 && bucket.home.isEmpty() && !bucket.existence.changedSince(on.model.replicated));
-        if (on.hasLevel25()) {
-            on.formerRecoveryKeys.add(Files.readString(on.recoveryKey));
-        }
+        on.formerRecoveryKeys.add(Files.readString(on.recoveryKey));
         // The new primary may hold on its own disks what the former one had tiered.
         on.model.replicatedFacts().forEach(fact -> fact.tiered = false);
-        if (!on.hasLevel25()) {
-            for (Deployment.Target target : on.targets) {
-                on.primary.run(target.namespace(), "target take-over --yes", target.name());
-            }
-        }
     }
 
     /** Loses the primary, mostly with writes that the secondary lacks. Returns what had been acknowledged. */
