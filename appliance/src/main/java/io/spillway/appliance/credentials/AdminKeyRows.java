@@ -1,40 +1,30 @@
 package io.spillway.appliance.credentials;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
 import io.spillway.cluster.account.SealedStateStore;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.registry.SyncRecord;
-import io.spillway.membership.ClusterMembership;
-import org.slf4j.LoggerFactory;
 
-/**
- * Admin keys in the directory, from format level 25. There a deletion has a quorum, and backups and the second site
- * have them. The leader copies the file's keys once and writes a marker; every node then ignores and deletes its file.
- */
+/** Admin keys in the directory. There a deletion has a quorum, and backups and the second site have them. */
 public final class AdminKeyRows implements AdminKeys.Store {
     private static final String PREFIX = StateKind.ADMIN_KEYS.prefix();
-    private static final String MIGRATION_MARKER = "admin-keys-moved";
 
-    private final AdminKeys.KeyFile file;
-    private final ClusterMembership membership;
+    private final AdminKeyFileMigration migration;
     private final RegistryDirectory directory;
     private final SealedStateStore rows;
 
-    public AdminKeyRows(AdminKeys.KeyFile file, ClusterMembership membership, SealedStateStore rows) {
-        this.file = file;
-        this.membership = membership;
-        this.directory = membership.cluster().registry();
+    public AdminKeyRows(RegistryDirectory directory, SealedStateStore rows, AdminKeyFileMigration migration) {
+        this.directory = directory;
         this.rows = rows;
+        this.migration = migration;
     }
 
     @Override
@@ -52,9 +42,7 @@ public final class AdminKeyRows implements AdminKeys.Store {
                 // The directory reports the damage, and the other keys keep working.
             }
         }
-        if (!isMoved()) {
-            keys.putAll(file.read());
-        }
+        keys.putAll(migration.readUnmigratedKeys());
         return keys;
     }
 
@@ -65,46 +53,11 @@ public final class AdminKeyRows implements AdminKeys.Store {
 
     @Override
     public synchronized void write(String name, Optional<String> key) throws IOException {
-        if (!directory.levels().current().isAtLeast(FormatLevel.V25)) {
-            file.write(name, key);
-            membership.secrets().replicateToMajority();
-            return;
-        }
         try {
-            move();
+            migration.copyKeys();
             rows.put(PREFIX + name, key);
         } catch (ObjectStoreException e) {
             throw new IOException("admin key " + name + " may be unchanged: " + e.getMessage() + "; try again", e);
         }
-    }
-
-    /** Moves the file's keys into the directory once the format level allows it. Call it periodically on every node. */
-    public void migrate() {
-        if (Files.exists(file.path()) && directory.levels().current().isAtLeast(FormatLevel.V25)) {
-            try {
-                if (directory.isLeader()) {
-                    move();
-                }
-                if (isMoved()) {
-                    Files.deleteIfExists(file.path());
-                }
-            } catch (IOException | ObjectStoreException e) {
-                LoggerFactory.getLogger(AdminKeyRows.class)
-                        .warn("The admin keys are not in the metadata yet; retrying: {}", e.getMessage());
-            }
-        }
-    }
-
-    private synchronized void move() throws IOException, ObjectStoreException {
-        if (!isMoved()) {
-            for (Map.Entry<String, String> key : file.read().entrySet()) {
-                rows.save(PREFIX + key.getKey(), key.getValue());
-            }
-            rows.save(MIGRATION_MARKER, "yes");
-        }
-    }
-
-    private boolean isMoved() {
-        return !directory.settingNames(MIGRATION_MARKER).isEmpty();
     }
 }

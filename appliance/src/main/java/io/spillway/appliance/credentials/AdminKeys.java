@@ -2,11 +2,8 @@ package io.spillway.appliance.credentials;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
-import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
@@ -16,17 +13,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.digest.Digests;
-import io.spillway.cluster.api.text.SmallFile;
 import io.spillway.cluster.datadirectory.AdminToken;
-import io.spillway.cluster.datadirectory.PrivateFile;
-import io.spillway.cluster.datadirectory.SecretFiles;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -64,45 +56,6 @@ public final class AdminKeys {
 
         /** Stores a key, or deletes it if the value is empty. */
         void write(String name, Optional<String> key) throws IOException;
-    }
-
-    /** The store below format level 25: a line for each key. */
-    public record KeyFile(Path data) implements Store {
-        Path path() {
-            return data.resolve(SecretFiles.ADMIN_KEYS);
-        }
-
-        @Override
-        public Object stamp() {
-            return this;
-        }
-
-        @Override
-        public Map<String, String> read() throws IOException {
-            Map<String, String> keys = new TreeMap<>();
-            try {
-                for (String line : SmallFile.readString(path()).lines().toList()) {
-                    String[] words = line.split(" ", 2);
-                    var _ = parse(words[0], words[1]);
-                    keys.put(words[0], words[1]);
-                }
-            } catch (NoSuchFileException _) {
-                // No key was made yet.
-            } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException | DateTimeException e) {
-                throw new IOException("the file " + path() + " cannot be read (" + e.getMessage()
-                        + "); put back a good copy, or remove it and make the administration keys again", e);
-            }
-            return keys;
-        }
-
-        @Override
-        public void write(String name, Optional<String> key) throws IOException {
-            Map<String, String> keys = read();
-            keys.remove(name);
-            key.ifPresent(text -> keys.put(name, text));
-            PrivateFile.write(path(), keys.entrySet().stream().map(each -> each.getKey() + " " + each.getValue() + "\n")
-                    .collect(Collectors.joining()));
-        }
     }
 
     /** @param ownerSecret the token of the data directory */
@@ -152,7 +105,7 @@ public final class AdminKeys {
     /** A key, without its token. */
     public record Entry(String name, Role role, Instant created) {}
 
-    /** Needed only after another node has changed the file or the master key. */
+    /** Needed only after another node has changed the master key. */
     public void reload() {
         synchronized (loadLock) {
             try {
@@ -171,7 +124,7 @@ public final class AdminKeys {
         return new Loaded(stamp, keys);
     }
 
-    private static Map<String, Entry> parse(String name, String key) {
+    static Map<String, Entry> parse(String name, String key) {
         String[] words = key.split(" ", -1);
         return Map.of(words[2], new Entry(name, Role.fromName(words[0]), Instant.parse(words[1])));
     }

@@ -14,6 +14,7 @@ import io.micronaut.context.annotation.Factory;
 import io.micronaut.http.HttpStatus;
 import io.spillway.admin.AuditAnswer;
 import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.credentials.AdminKeyFileMigration;
 import io.spillway.appliance.credentials.AdminKeyRows;
 import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.appliance.credentials.RootCredentials;
@@ -30,6 +31,7 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.keys.AccountKeys;
 import io.spillway.keys.MasterKey;
 import io.spillway.membership.ClusterMembership;
@@ -94,9 +96,11 @@ final class AccessFactory {
     @Singleton
     AdminKeys adminKeys(NodeFactory.RootAccess root, ClusterMembership membership, MasterKey master,
             AccountKeys accountKeys, SealedStateStore stateStore) throws CredentialsException {
-        var rows = new AdminKeyRows(new AdminKeys.KeyFile(configuration.node().data()), membership, stateStore);
-        var adminKeys = new AdminKeys(rows, root.adminToken(), random, clock);
-        membership.onHeartbeat(rows::migrate);
+        RegistryDirectory registry = membership.cluster().registry();
+        var migration = new AdminKeyFileMigration(configuration.node().data(), registry, stateStore);
+        var adminKeys = new AdminKeys(new AdminKeyRows(registry, stateStore, migration), root.adminToken(), random,
+                clock);
+        membership.onHeartbeat(migration::run);
         membership.secrets().whenFilesChange(() -> {
             master.reload();
             accountKeys.reload();

@@ -31,6 +31,7 @@ import io.spillway.appliance.configuration.HostPort;
 import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.appliance.credentials.AdminKeys.Role;
+import io.spillway.appliance.credentials.InMemoryAdminKeyStore;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.account.AccessKeys;
 import io.spillway.cluster.api.account.Secret;
@@ -69,7 +70,7 @@ class AccessTest {
     @BeforeAll
     static void start() throws Exception {
         tier = TierOnDisk.open(folder);
-        keys = new AdminKeys(new AdminKeys.KeyFile(folder), new Secret(OWNER), new SecureRandom(), Clock.systemUTC());
+        keys = new AdminKeys(new InMemoryAdminKeyStore(), new Secret(OWNER), new SecureRandom(), Clock.systemUTC());
         server = start(AdminConfiguration.Metrics.OPEN, REQUEST_PATIENCE);
         Logger audit = (Logger) LoggerFactory.getLogger("spillway.audit");
         audit.setLevel(Level.INFO);

@@ -17,6 +17,7 @@ import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.HostPort;
 import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
+import io.spillway.appliance.credentials.InMemoryAdminKeyStore;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
@@ -227,7 +228,7 @@ class AdminServerTest {
         return AdminFixture.start(
                 new AdminConfiguration(new HostPort("127.0.0.1", port), Optional.empty(),
                         AdminConfiguration.Metrics.OPEN),
-                new AdminKeys(new AdminKeys.KeyFile(folder), new Secret(TOKEN), new SecureRandom(), Clock.systemUTC()),
+                new AdminKeys(new InMemoryAdminKeyStore(), new Secret(TOKEN), new SecureRandom(), Clock.systemUTC()),
                 OneObjectView.FACTS, new AdminFixture.Ports(new OneObjectView(), keys,
                         new AccessKeyGenerator(new SecureRandom()), tier.quotas(), Clock.systemUTC(), tier.routes(),
                         tier.metrics(new OneObjectView())));

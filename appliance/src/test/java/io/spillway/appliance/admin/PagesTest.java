@@ -24,6 +24,7 @@ import io.spillway.appliance.configuration.HostPort;
 import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.appliance.credentials.AdminKeys.Role;
+import io.spillway.appliance.credentials.InMemoryAdminKeyStore;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.account.AccessKeys;
@@ -54,7 +55,7 @@ class PagesTest {
     @BeforeAll
     static void start() throws Exception {
         tier = TierOnDisk.open(folder);
-        keys = new AdminKeys(new AdminKeys.KeyFile(folder), OWNER, new SecureRandom(), Clock.systemUTC());
+        keys = new AdminKeys(new InMemoryAdminKeyStore(), OWNER, new SecureRandom(), Clock.systemUTC());
         server = AdminFixture.start(
                 new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(), AdminConfiguration.Metrics.OPEN),
                 keys, OneObjectView.FACTS,

@@ -23,6 +23,7 @@ import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.HostPort;
 import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
+import io.spillway.appliance.credentials.InMemoryAdminKeyStore;
 import io.spillway.appliance.tier.SetClock;
 import io.spillway.appliance.wiring.SuppliedKey;
 import io.spillway.appliance.wiring.TierOnDisk;
@@ -70,7 +71,7 @@ class PolicyRecipesTest {
     @BeforeEach
     void start() throws Exception {
         tier = TierOnDisk.open(folder, NodeIdentity.fresh(Clock.systemUTC()), clock);
-        keys = new AdminKeys(new AdminKeys.KeyFile(folder), TOKEN, new SecureRandom(), clock);
+        keys = new AdminKeys(new InMemoryAdminKeyStore(), TOKEN, new SecureRandom(), clock);
         server = AdminFixture.start(
                 new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(), AdminConfiguration.Metrics.OPEN),
                 keys, OneObjectView.FACTS, new AdminFixture.Ports(new OneObjectView(), tier.keys(),

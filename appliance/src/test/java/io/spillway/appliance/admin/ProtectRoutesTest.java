@@ -22,6 +22,7 @@ import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.HostPort;
 import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
+import io.spillway.appliance.credentials.InMemoryAdminKeyStore;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cli.tiering.PolicyPlanCommand;
 import io.spillway.cluster.api.account.Secret;
@@ -50,7 +51,7 @@ class ProtectRoutesTest {
     @BeforeEach
     void start() throws Exception {
         tier = TierOnDisk.open(folder);
-        var keys = new AdminKeys(new AdminKeys.KeyFile(folder), TOKEN, new SecureRandom(), Clock.systemUTC());
+        var keys = new AdminKeys(new InMemoryAdminKeyStore(), TOKEN, new SecureRandom(), Clock.systemUTC());
         server = AdminFixture.start(
                 new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(), AdminConfiguration.Metrics.OPEN),
                 keys, OneObjectView.FACTS, new AdminFixture.Ports(new OneObjectView(), tier.keys(),

@@ -51,6 +51,7 @@ import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.HostPort;
 import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
+import io.spillway.appliance.credentials.InMemoryAdminKeyStore;
 import io.spillway.appliance.wiring.ChangingTree;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cloud.api.probe.LineSpeed;
@@ -102,7 +103,7 @@ class TierRoutesTest {
         tier = TierOnDisk.open(folder);
         server = AdminFixture.start(
                 new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(), AdminConfiguration.Metrics.OPEN),
-                new AdminKeys(new AdminKeys.KeyFile(folder), TOKEN, new SecureRandom(), Clock.systemUTC()),
+                new AdminKeys(new InMemoryAdminKeyStore(), TOKEN, new SecureRandom(), Clock.systemUTC()),
                 OneObjectView.FACTS, new AdminFixture.Ports(new OneObjectView(), tier.keys(),
                         new AccessKeyGenerator(new SecureRandom()), tier.quotas(), Clock.systemUTC(), tier.routes(),
                         tier.metrics(new OneObjectView())));

@@ -24,6 +24,7 @@ import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.HostPort;
 import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
+import io.spillway.appliance.credentials.InMemoryAdminKeyStore;
 import io.spillway.appliance.wiring.ChangingTree;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.account.AccessKeyRegister;
@@ -60,7 +61,7 @@ class ClientCommandTest {
         keys = tier.keys();
         server = AdminFixture.start(new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(),
                 AdminConfiguration.Metrics.OPEN),
-                new AdminKeys(new AdminKeys.KeyFile(data), token, random, Clock.systemUTC()),
+                new AdminKeys(new InMemoryAdminKeyStore(), token, random, Clock.systemUTC()),
                 new NodeDescription("1.2.3", OneObjectView.NODE, S3, Optional.empty(), data,
                         OneObjectView.FACTS.configuration()),
                 new AdminFixture.Ports(new OneObjectView(), keys, new AccessKeyGenerator(random),
@@ -511,7 +512,7 @@ class ClientCommandTest {
         AdminConfiguration configuration = new AdminConfiguration(new HostPort("127.0.0.1", 0),
                 Optional.of(new Tls(certificate, key)), AdminConfiguration.Metrics.OPEN);
         try (AdminServer https = AdminFixture.start(configuration,
-                new AdminKeys(new AdminKeys.KeyFile(other), secret, new SecureRandom(), Clock.systemUTC()),
+                new AdminKeys(new InMemoryAdminKeyStore(), secret, new SecureRandom(), Clock.systemUTC()),
                 OneObjectView.FACTS,
                 new AdminFixture.Ports(new OneObjectView(), keys, new AccessKeyGenerator(new SecureRandom()),
                         tier.quotas(), Clock.systemUTC(), tier.routes(), tier.metrics(new OneObjectView())))) {

@@ -18,6 +18,7 @@ import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.HostPort;
 import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
+import io.spillway.appliance.credentials.InMemoryAdminKeyStore;
 import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.wiring.ChangingTree;
 import io.spillway.appliance.wiring.TierOnDisk;
@@ -47,7 +48,7 @@ class TieredObjectCommandsTest {
         tier.routes().runs().start();
         server = AdminFixture.start(
                 new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(), AdminConfiguration.Metrics.OPEN),
-                new AdminKeys(new AdminKeys.KeyFile(folder), AdminToken.readOrCreate(folder, random), random, clock),
+                new AdminKeys(new InMemoryAdminKeyStore(), AdminToken.readOrCreate(folder, random), random, clock),
                 OneObjectView.FACTS,
                 new AdminFixture.Ports(tier.view(identity), tier.keys(), new AccessKeyGenerator(random), tier.quotas(),
                         clock, tier.routes(), tier.metrics(new OneObjectView())));
