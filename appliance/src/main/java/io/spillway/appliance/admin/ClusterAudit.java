@@ -6,8 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,15 +16,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-import io.micronaut.serde.ObjectMapper;
-import io.spillway.admin.AdminClient;
 import io.spillway.admin.AuditAnswer;
 import io.spillway.admin.AuditAnswer.Change;
 import io.spillway.appliance.configuration.LogConfiguration;
-import io.spillway.appliance.configuration.LogConfiguration.Destination;
 import io.spillway.appliance.log.AuditLog;
 import io.spillway.appliance.log.AuditReplica;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.membership.ClusterMembership;
@@ -36,24 +30,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the audit entries of all nodes on every node. A node sends each entry to the others, and fetches what it has
- * missed. Raft is not used, because entries matter most when there is no quorum. Below format level 25, each node has
- * only its own.
+ * missed. Raft is not used, because entries matter most when there is no quorum.
  */
 public final class ClusterAudit {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterAudit.class);
-    private static final String OWN_CHANGES = "/audit/changes";
     private static final String ADD_PATH = "/audit/add";
     private static final String FETCH_PATH = "/audit/fetch";
-    /** A node reports this many entries of its own audit log below format level 25. */
-    private static final int MAX_REPORTED_ENTRIES = 100;
     /** Ten seconds. */
     private static final int HEARTBEATS_PER_FETCH = 5;
     /** Each may bring a whole replica. */
     private static final int PARALLEL_FETCHES = 8;
     private static final Duration TIMEOUT = Peers.Service.DEFAULT_TIMEOUT;
-    /** Whole seconds are written without a fraction, and their Z would sort after one. */
-    private static final Comparator<Change> NEWEST_FIRST = Comparator
-            .comparing(change -> change.time().replace("Z", ""), Comparator.reverseOrder());
 
     private final ClusterMembership membership;
     private final LogConfiguration log;
@@ -68,7 +55,6 @@ public final class ClusterAudit {
         this.log = log;
         this.onUncopied = onUncopied;
         this.file = data.resolve("cluster-audit");
-        membership.routes().registerText(OWN_CHANGES, _ -> log.audit() == Destination.FILE ? ownChanges() : "");
         membership.routes().registerText(ADD_PATH, lines -> mergeEntries(lines) ? "stored" : "");
         membership.routes().registerText(FETCH_PATH,
                 theirs -> replica().fingerprint().equals(theirs) ? "" : replica().text());
@@ -79,16 +65,12 @@ public final class ClusterAudit {
         return membership.isTogether();
     }
 
-    boolean isReplicated() {
-        return isCluster() && membership.cluster().member().levels().current().isAtLeast(FormatLevel.V25);
-    }
-
     /**
      * Returns when this node and one other have stored the entry, or none could in time. The others then fetch it
      * later.
      */
     public void replicate(Change change) {
-        if (!isReplicated()) {
+        if (!isCluster()) {
             return;
         }
         String line = AuditReplica.formatEntry(change, membership.self().toString());
@@ -107,29 +89,17 @@ public final class ClusterAudit {
     }
 
     /** The entries of all nodes, newest first. */
-    AuditAnswer read(UnaryOperator<Stream<Change>> selection) throws IOException {
-        if (isReplicated()) {
-            List<String> unread = membership.routes().otherNodes().stream()
-                    .gather(Gatherers.mapConcurrent(PARALLEL_FETCHES,
-                            node -> fetchEntriesFrom(node) ? "" : node.toString()))
-                    .filter(node -> !node.isEmpty()).toList();
-            return new AuditAnswer(selection.apply(replica().newestFirst()).toList(), unread);
-        }
-        List<String> unread = new ArrayList<>(membership.nodes().stream().map(node -> node.node().toString()).toList());
-        List<Change> changes = new ArrayList<>();
-        for (String answer : membership.routes().collect(OWN_CHANGES, "")) {
-            String[] parts = answer.split(" ", 2);
-            unread.remove(parts[0]);
-            // The default mapper omits an empty list.
-            Optional.ofNullable(ObjectMapper.getDefault().readValue(parts[1], AuditAnswer.class))
-                    .map(AuditAnswer::changes).ifPresent(changes::addAll);
-        }
-        return new AuditAnswer(selection.apply(changes.stream().sorted(NEWEST_FIRST)).toList(), unread);
+    AuditAnswer read(UnaryOperator<Stream<Change>> selection) {
+        List<String> unread = membership.routes().otherNodes().stream()
+                .gather(Gatherers.mapConcurrent(PARALLEL_FETCHES,
+                        node -> fetchEntriesFrom(node) ? "" : node.toString()))
+                .filter(node -> !node.isEmpty()).toList();
+        return new AuditAnswer(selection.apply(replica().newestFirst()).toList(), unread);
     }
 
     /** Compares with the other nodes in turn. */
     private void catchUp() {
-        if (!isReplicated() || heartbeats++ % HEARTBEATS_PER_FETCH != 0) {
+        if (!isCluster() || heartbeats++ % HEARTBEATS_PER_FETCH != 0) {
             return;
         }
         List<NodeId> others = membership.routes().otherNodes();
@@ -176,7 +146,7 @@ public final class ClusterAudit {
         }
     }
 
-    /** Opened on first use, with what this node has logged before it was in a cluster of format level 25. */
+    /** Opens the replica on first use. A new one starts with the entries of this node's own audit log. */
     private synchronized AuditReplica replica() {
         if (replica == null) {
             replica = new AuditReplica(file, AuditReplica.MAX_CHARACTERS);
@@ -191,15 +161,5 @@ public final class ClusterAudit {
             }
         }
         return replica;
-    }
-
-    private String ownChanges() {
-        try {
-            return membership.self() + " "
-                    + AdminClient
-                            .write(new AuditAnswer(AuditLog.readLatest(log.folder(), MAX_REPORTED_ENTRIES), List.of()));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

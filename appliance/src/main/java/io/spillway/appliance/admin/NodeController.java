@@ -56,7 +56,7 @@ public class NodeController {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, "the limit must be at least 1");
         }
         LogConfiguration log = nodeDescription.configuration().log();
-        if (log.audit() != Destination.FILE && clusterAudit.filter(ClusterAudit::isReplicated).isEmpty()) {
+        if (log.audit() != Destination.FILE && clusterAudit.filter(ClusterAudit::isCluster).isEmpty()) {
             throw new HttpStatusException(HttpStatus.NOT_FOUND,
                     "log.audit is stderr, so the audit log is in the appliance's output, for example in journalctl");
         }

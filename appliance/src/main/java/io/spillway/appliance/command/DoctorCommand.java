@@ -97,7 +97,7 @@ final class DoctorCommand extends ConsoleCommand implements Callable<Integer> {
         } catch (RefusedException e) {
             return List.of(new Finding(Severity.WARNING, "the object lock of targets was not checked: "
                     + e.getMessage(),
-                    "run this again; if the appliance runs an older release, restart it first"));
+                    "run this again"));
         }
     }
 

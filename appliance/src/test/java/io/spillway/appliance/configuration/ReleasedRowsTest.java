@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Rows of format 25. Nodes in a rolling upgrade and a second site read what we write, so these texts never change. */
+/** Rows as format 25 stored them. Nodes and sites of format 26 read what we write, so these texts never change. */
 class ReleasedRowsTest {
     private static final String T1 = "2026-12-01T00:00:00Z";
     private static final String T2 = "2026-12-02T00:00:00Z";

@@ -128,7 +128,7 @@ class TypingMistakesTest {
 
     @Test
     void whatReleasedProgramsSendStillWorks() throws Exception {
-        for (String body : List.of("{'account':'a','readOnly':true,'bypassGovernance':false,'bucket':'','prefix':''}",
+        for (String body : List.of("{'account':'a','readOnly':true,'bypassGovernance':false}",
                 "{'account':'a','readOnly':'True','bucket':null}")) {
             assertThat(send("POST /v1/keys", body).body()).contains("secretAccessKey", "\"rights\":\"read");
         }

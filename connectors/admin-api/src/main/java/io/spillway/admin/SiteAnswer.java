@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param kept buckets no longer replicated, whose site replica is unaffected by deletions at the peer
  * @param problem why replication is stalled
  * @param left unreplicated objects of a former primary that await a decision
- * @param refused selected buckets that the secondary does not accept; null from earlier releases
+ * @param refused selected buckets that the secondary does not accept
  * @param excluded the primary's buckets that an operator has excluded by name
  * @param losses at the secondary, what a forced promotion would lack apart from the latest writes
  * @param peerRootKeys the IDs of the peer's root keys, which work here until the sites are unpaired

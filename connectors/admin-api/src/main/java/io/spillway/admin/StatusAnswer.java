@@ -2,7 +2,6 @@ package io.spillway.admin;
 
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.cluster.api.text.Plural;
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param recalledToday objects that came back
  * @param redundancy null on a single volume, while no object has chunk files, and until repair has counted
  * @param namespace whose accounts, objects and targets are shown; null while the cluster has only the default one
- * @param protection null until the buckets have first been checked, and if the leader runs format 24 or earlier
+ * @param protection null until the buckets have first been checked
  */
 @Serdeable
 public record StatusAnswer(String version, String cluster, String node, String s3, @Nullable String swift,
@@ -54,22 +53,14 @@ public record StatusAnswer(String version, String cluster, String node, String s
     }
 
     /**
-     * An alarm. The last five fields get defaults if the leader runs format 24 or earlier.
+     * An alarm.
      *
      * @param severity {@code critical} or {@code warning}
      * @param link the path of the dashboard's page on which to act
      */
     @Serdeable
-    public record Warning(String subject, String message, Instant since, long times, @Nullable String severity,
-            @Nullable String effect, @Nullable String remedy, @Nullable String cause, @Nullable String link) {
-        public Warning {
-            severity = Objects.requireNonNullElse(severity, "warning");
-            effect = Objects.requireNonNullElse(effect, subject + " needs attention");
-            remedy = Objects.requireNonNullElse(remedy, "See the cause");
-            cause = Objects.requireNonNullElse(cause, subject + ": " + message);
-            link = Objects.requireNonNullElse(link, "/alerts");
-        }
-    }
+    public record Warning(String subject, String message, Instant since, long times, String severity, String effect,
+            String remedy, String cause, String link) {}
 
     /** A policy or S3 lifecycle scope that is paused until an operator resumes it. */
     @Serdeable

@@ -35,16 +35,10 @@ public record TargetAnswer(String name, String type, String where, String storag
         int packObjects, String encryption, String compression, List<String> accounts,
         @Nullable String recoveryKey,
         @Nullable String pace, List<String> budget, @Nullable Instant restsUntil, long calls, long failedCalls,
-        long bytesStored, long bytesRead, long originalBytes, long compressedBytes, @Nullable List<String> details,
+        long bytesStored, long bytesRead, long originalBytes, long compressedBytes, List<String> details,
         @Nullable LineAnswer line, boolean offSite, boolean onNodeDisk, boolean awaitsRecoveryKey) {
     /** Returns the state with its details. */
     public String describeState() {
         return stateDetail == null ? state.label() : stateDetail;
-    }
-
-    /** Returns the connection details, which earlier releases omit. */
-    @Override
-    public List<String> details() {
-        return details == null ? List.of() : details;
     }
 }

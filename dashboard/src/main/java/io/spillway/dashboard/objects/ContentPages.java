@@ -10,7 +10,6 @@ import gg.jte.generated.precompiled.objects.JtelinksGenerated;
 import gg.jte.generated.precompiled.objects.JtesharedGenerated;
 import io.micronaut.http.HttpRequest;
 import io.micronaut.http.HttpResponse;
-import io.micronaut.http.HttpStatus;
 import io.micronaut.http.MediaType;
 import io.micronaut.http.annotation.Body;
 import io.micronaut.http.annotation.Consumes;
@@ -82,19 +81,9 @@ public class ContentPages {
     HttpResponse<String> share(HttpRequest<?> request, @PathVariable String bucket, @Body("seconds") int seconds)
             throws UnreachableException, RefusedException {
         ObjectLink object = ObjectLink.of(request, bucket);
-        try {
-            ShareLinkAnswer link = PageAccess.currentVisit(request).call(S3Calls.share(Map.of("bucket", bucket, "key",
-                    object.key(), "version", object.version(), "seconds", seconds, "host", host(request))));
-            return Visit.renderHtml(out -> JtesharedGenerated.render(out, null, link));
-        } catch (RefusedException e) {
-            if (e.status() != HttpStatus.CONFLICT.getCode()) {
-                throw e;
-            }
-            // Below format level 25 a link has no ID.
-            S3Answer.PresignedUrl plain = presign(request, "GET", object, S3Answer.attachment(object.name()), seconds);
-            return Visit.renderHtml(out -> JtesharedGenerated.render(out, null,
-                    new ShareLinkAnswer("", bucket, object.key(), plain.accessKeyId(), plain.expires(), plain.url())));
-        }
+        ShareLinkAnswer link = PageAccess.currentVisit(request).call(S3Calls.share(Map.of("bucket", bucket, "key",
+                object.key(), "version", object.version(), "seconds", seconds, "host", host(request))));
+        return Visit.renderHtml(out -> JtesharedGenerated.render(out, null, link));
     }
 
     @Get("/links")

@@ -4,7 +4,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 import gg.jte.generated.precompiled.transfer.JtetransferGenerated;
@@ -26,12 +25,10 @@ import io.spillway.admin.ActivityAnswer;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.AllowedFoldersAnswer;
-import io.spillway.admin.ConfigurationAnswer;
 import io.spillway.admin.TransferAnswer;
 import io.spillway.admin.TransferAnswer.FindingAnswer;
 import io.spillway.admin.TransferAnswer.FindingCount;
 import io.spillway.admin.WorkState;
-import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.TransferCalls;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.dashboard.PageAccess;
@@ -53,21 +50,9 @@ public class TransferPages {
         Visit visit = PageAccess.currentVisit(request);
         List<TransferAnswer> jobs = List.of(visit.call(TransferCalls.list()));
         String tab = List.of("s3", "export").contains(form) ? form : "folder";
-        AllowedFoldersAnswer allowed = allowedFolders(visit);
+        AllowedFoldersAnswer allowed = visit.call(TransferCalls.folders());
         String folders = String.join(", ", tab.equals("export") ? allowed.exports() : allowed.imports());
         return Visit.renderHtml(out -> JtetransfersGenerated.render(out, null, visit, jobs, tab, folders));
-    }
-
-    private static AllowedFoldersAnswer allowedFolders(Visit visit) throws UnreachableException, RefusedException {
-        try {
-            return visit.call(TransferCalls.folders());
-        } catch (RefusedException _) {
-            // A leader of format 24 has only the settings.
-            var settings = visit.call(ClusterCalls.configuration()).settings();
-            Function<String, List<String>> value = key -> settings.stream().filter(setting -> setting.key().equals(key))
-                    .map(ConfigurationAnswer.Setting::value).toList();
-            return new AllowedFoldersAnswer(value.apply("import.folders"), value.apply("export.folders"));
-        }
     }
 
     @Get("/{id}")

@@ -119,7 +119,7 @@ public final class SiteSettingsCommand extends ConsoleCommand {
         try {
             return Optional.of(client.call(SiteCalls.settings(false)));
         } catch (RefusedException _) {
-            // The site is not paired, or runs an earlier release.
+            // The site is not paired.
             return Optional.empty();
         }
     }

@@ -73,7 +73,7 @@ public final class ActivityWatch {
         try {
             return Stream.of(activity.fetch()).filter(filter);
         } catch (UnreachableException | RefusedException _) {
-            // An earlier release has no such route. Other failures show in the command's own requests.
+            // Failures show in the command's own requests.
             return Stream.empty();
         }
     }

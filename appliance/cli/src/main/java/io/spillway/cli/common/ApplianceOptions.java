@@ -1,13 +1,11 @@
 package io.spillway.cli.common;
 
-import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.UnreachableException;
-import io.spillway.admin.call.NamespaceCalls;
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -67,24 +65,11 @@ public final class ApplianceOptions {
                 ? certificate
                 : RunFile.read(data).flatMap(RunFile::certificate);
         AdminClient client = AdminClient.at(address, token(), trusted).in(namespace);
-        if (!namespace.isDefault()) {
-            if (!spec.commandLine().getParseResult().hasMatchedOption("--json")) {
-                // Pasted without the option, a suggested command would act on the default namespace.
-                spec.commandLine().getErr()
-                        .format("In namespace %1$s; any suggested command also needs --namespace %1$s.%n", namespace)
-                        .flush();
-            }
-            try {
-                // An earlier release would ignore the option, and act on its only namespace.
-                client.execute(NamespaceCalls.list());
-            } catch (AdminClient.RefusedException e) {
-                // A tenant's key may not list namespaces, and selects its own.
-                if (e.status() != HttpURLConnection.HTTP_UNAUTHORIZED) {
-                    client.close();
-                    throw new UnreachableException(address + " cannot select a namespace (" + e.getMessage()
-                            + "); if it runs an earlier release, upgrade it", e);
-                }
-            }
+        if (!namespace.isDefault() && !spec.commandLine().getParseResult().hasMatchedOption("--json")) {
+            // Pasted without the option, a suggested command would act on the default namespace.
+            spec.commandLine().getErr()
+                    .format("In namespace %1$s; any suggested command also needs --namespace %1$s.%n", namespace)
+                    .flush();
         }
         return client;
     }

@@ -63,7 +63,7 @@ final class RouteFields {
     }
 
     private void checkParameter(String name, List<String> values, Argument<?> type) throws BadRequestException {
-        requireNotEmpty(name, values, Set.of());
+        requireNotEmpty(name, values);
         if (Collection.class.isAssignableFrom(type.getType())) {
             return;
         }
@@ -85,7 +85,7 @@ final class RouteFields {
             if (type == null) {
                 ignored.add(checkUnknownField(name, bodyFieldTypes.keySet(), queryFieldTypes.keySet(), "query"));
             } else if (field.getValue() != null) {
-                requireNotEmpty(name, field.getValue(), fields.keySet());
+                requireNotEmpty(name, field.getValue());
                 FieldTypes.check(name, field.getValue(), type);
             } else if (rules.selectsAll(fields)) {
                 // Beside a value, null is how generated clients leave a field out.
@@ -95,9 +95,9 @@ final class RouteFields {
         }
     }
 
-    private void requireNotEmpty(String name, Object value, Set<?> given) throws BadRequestException {
+    private void requireNotEmpty(String name, Object value) throws BadRequestException {
         if ((value.equals("") || value instanceof List<?> list && list.contains(""))
-                && !rules.mayBeEmpty(name, given)) {
+                && !rules.mayBeEmpty(name)) {
             throw new BadRequestException(name, "is empty; give it a value, or leave it out");
         }
     }

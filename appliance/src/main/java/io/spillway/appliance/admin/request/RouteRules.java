@@ -51,10 +51,6 @@ record RouteRules(String method, String path) {
             Map.entry("salvages/*", Set.of("into")),
             Map.entry("webhooks", Set.of("token")));
 
-    /** Up to format 24, {@code key create} sends all of these, with the empty text for an absent bucket or prefix. */
-    private static final Set<String> RELEASED_KEY_CREATE = Set.of("account", "readOnly", "bypassGovernance", "bucket",
-            "prefix");
-
     static RouteRules of(String method, String template) {
         return new RouteRules(method, template.substring("/v1/".length()).replaceAll("\\{[^}]*}", "*"));
     }
@@ -74,9 +70,8 @@ record RouteRules(String method, String path) {
                 field -> field.getValue() == null || path.startsWith("site/") && "bucket".equals(field.getKey()));
     }
 
-    /** Whether this field may be the empty text, in a request that has the given ones. */
-    boolean mayBeEmpty(String field, Set<?> given) {
-        return !isStrict() || MAY_BE_EMPTY.getOrDefault(path, Set.of()).contains(field) || path.equals("keys")
-                && given.containsAll(RELEASED_KEY_CREATE) && (field.equals("bucket") || field.equals("prefix"));
+    /** Whether this field may be the empty text. */
+    boolean mayBeEmpty(String field) {
+        return !isStrict() || MAY_BE_EMPTY.getOrDefault(path, Set.of()).contains(field);
     }
 }
