@@ -49,6 +49,7 @@ import io.spillway.policy.scope.Glob;
 import io.spillway.policy.scope.Scope;
 import io.spillway.policy.yaml.Problem;
 import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.run.GovernedContainers;
 import io.spillway.tier.run.IntentCounts;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.cost.promise.Promises;
@@ -280,7 +281,8 @@ public class PolicyController {
             times.add("its window, which opens at " + policy.window().nextOpenTime(now));
         }
         policy.rules().stream().map(Rule::then).filter(Rule.Action.Tier.class::isInstance)
-                .map(action -> ((Rule.Action.Tier) action).target()).distinct().flatMap(to -> engine.waitReason(to)
+                .map(action -> ((Rule.Action.Tier) action).target()).distinct()
+                .flatMap(to -> engine.runs().waitReason(to)
                         .stream())
                 .forEach(wait -> times.add(wait.reason() + wait.until().map(until -> " until " + until).orElse("")));
         return times;
@@ -331,7 +333,7 @@ public class PolicyController {
             return Stream
                     .concat(Stream.concat(policies.evacuationWarnings(policy).stream(),
                             engine.spending().describeUnpriced(policy).stream()),
-                            engine.unmatchedPatterns(scope).stream()
+                            GovernedContainers.unmatchedPatterns(engine.directory().candidates(), scope).stream()
                                     .map(glob -> "account " + scope.account() + " has no bucket " + glob
                                             + " yet; check both names, or create it later"))
                     .toList();

@@ -98,7 +98,7 @@ public class TargetController {
     @Needs(Role.OPERATOR)
     TargetAnswer add(@Body NewTarget target) throws TierException {
         TargetAdministration.Added added = targets.add(target.request());
-        engine.retryTarget(added.target().record().name());
+        engine.targetChecks().retryTarget(added.target().record().name());
         return toAnswer(added.target(), added.recoveryKey().map(RecoveryKey::text));
     }
 
@@ -142,9 +142,9 @@ public class TargetController {
 
         TargetForks.Takeover takeover = forks.takeOver(target.given());
         for (String name : takeover.outdated() ? takeover.taken() : List.<String>of()) {
-            engine.markPacksSuspect(name);
+            engine.backupCheck().markPacksSuspect(name);
         }
-        engine.checkTargets();
+        engine.targetChecks().checkTargets();
         for (String name : takeover.taken()) {
             backups.begin(name);
         }
@@ -162,7 +162,7 @@ public class TargetController {
         List<TargetDescription> detached = forks.detach(RequestNamespace.current());
         // Only a backup would clear this alarm, and a detached target gets none.
         detached.forEach(target -> engine.alarmBook().clear(AlarmKind.BACKUPS_OUTDATED.of(target.record().name())));
-        engine.checkTargets();
+        engine.targetChecks().checkTargets();
         return detached.stream().map(this::toAnswer).toList();
     }
 
@@ -197,7 +197,7 @@ public class TargetController {
         }
         prices.entered().delete(RequestNamespace.qualify(name));
         // The target check clears the removed target's alarms.
-        engine.scheduleTargetCheck();
+        engine.targetChecks().scheduleTargetCheck();
         policies.updateEvacuationAlarms(engine.alarmBook());
     }
 

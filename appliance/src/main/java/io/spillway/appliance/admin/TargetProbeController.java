@@ -46,7 +46,7 @@ class TargetProbeController {
     TargetProbeController(LineSpeeds lines, TargetAdministration targets, TieringEngine engine) {
         this.lines = lines;
         this.targets = targets;
-        this.probes = new TargetProbes(targets, engine, lines);
+        this.probes = new TargetProbes(targets, engine.targetChecks(), lines);
     }
 
     /**

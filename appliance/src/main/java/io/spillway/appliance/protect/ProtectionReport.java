@@ -108,7 +108,7 @@ public final class ProtectionReport {
                 // The bucket's own answer says that it cannot be read.
             }
         }
-        engine.checkBackups(targets, VERIFY_TIMEOUT);
+        engine.backups().checkBackups(targets, VERIFY_TIMEOUT);
         return new Demands(Optional.of(begun), options.maxAge);
     }
 

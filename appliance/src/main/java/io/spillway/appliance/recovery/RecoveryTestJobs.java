@@ -228,7 +228,7 @@ public final class RecoveryTestJobs extends JobRunner<RecoveryTestJob> {
                 || bucketResults(target).values().stream().anyMatch(bucket -> bucket.failures() > 0);
         Optional<String> failure = test.failure().or(() -> before.filter(_ -> unsettled));
         if (test.findings().failures() > 0) {
-            ports.engine().markPacksSuspect(target);
+            ports.engine().backupCheck().markPacksSuspect(target);
             if (before.isEmpty()) {
                 var _ = ports.engine().auditor().requestAudit(target);
             }

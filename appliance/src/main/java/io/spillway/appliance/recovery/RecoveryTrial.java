@@ -162,7 +162,7 @@ public final class RecoveryTrial {
         }
         if (settingsAreOlder && !catalog.backups().namespace().isEmpty()) {
             // A restore of named buckets finds them through the settings, which may not know a new bucket yet.
-            ports.engine.backUpSettings(targetName);
+            ports.engine.backups().backUpSettings(targetName);
         }
         return found;
     }

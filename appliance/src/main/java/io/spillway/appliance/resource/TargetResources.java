@@ -178,7 +178,7 @@ record TargetResources(TargetAdministration targets, TargetProviders providers, 
                 .forEach(key -> settings.putIfAbsent(key, "none"));
         TargetAdministration.Added added = targets
                 .add(new TargetRequest(request.name(), request.type(), settings, request.credentials()));
-        engine.retryTarget(request.name());
+        engine.targetChecks().retryTarget(request.name());
         return added.recoveryKey().map(key -> List.of(key.text(),
                 "This is the recovery key. It is shown only now, and no restore can read encrypted targets without it."
                         + " Keep it away from this appliance and out of logs, then run: spillway key recovery check."

@@ -243,7 +243,7 @@ public final class Appliance implements AutoCloseable {
     }
 
     private static void startBackgroundWork(ApplicationContext context) {
-        context.getBean(TieringEngine.class).start();
+        context.getBean(TieringEngine.class).loop().start();
         context.getBean(PolicyScheduler.class).start();
         context.getBean(Promises.class).start();
         context.getBean(BackupScheduler.class).start();

@@ -34,7 +34,7 @@ public record ReplicatedTargets(NamespaceName namespace, TargetRecords records, 
         TieringEngine engine, KeyRotation rotation) implements LocalTargets {
     @Override
     public void refreshOwnership() {
-        engine.scheduleTargetCheck();
+        engine.targetChecks().scheduleTargetCheck();
     }
 
     @Override

@@ -84,7 +84,7 @@ final class ReplicationFactory {
         return LocalSettings.of(tables, stateStore, enabledFeatures(configuration), (peer, target) -> {
             Optional<List<String>> warnings = targets.takeOver(peer, target);
             if (warnings.isPresent()) {
-                engine.scheduleTargetCheck();
+                engine.targetChecks().scheduleTargetCheck();
                 try {
                     var _ = backups.begin(target);
                 } catch (TierException e) {

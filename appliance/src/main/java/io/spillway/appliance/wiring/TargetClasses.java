@@ -30,7 +30,7 @@ public record TargetClasses(PolicyRegistry policies, TieringEngine engine, Recal
 
     @Override
     public boolean acceptsObjects(NamespaceName namespace, String storageClass) {
-        return policies.targetOf(namespace, storageClass).filter(engine::acceptsObjects).isPresent();
+        return policies.targetOf(namespace, storageClass).filter(engine.targets()::acceptsObjects).isPresent();
     }
 
     @Override
@@ -45,7 +45,8 @@ public record TargetClasses(PolicyRegistry policies, TieringEngine engine, Recal
         if (storageClass.equals(ObjectStat.STANDARD)) {
             recalls.recall(version.container(), version.key(), Optional.empty(), context.requestId(), Speed.BULK);
         } else {
-            engine.move(recalls.bucket(version.container()), version.key(), version.version().orElseThrow(),
+            engine.requestedMoves().plan(recalls.bucket(version.container()), version.key(),
+                    version.version().orElseThrow(),
                     policies.targetFor(version.container().namespace(), storageClass));
         }
     }

@@ -99,8 +99,9 @@ final class TieringFactory {
                         new LeaderTerm(directory, identity.node(), membership.peers()),
                         configuration.node().data().resolve(NodeFolders.SCRATCH)),
                 directoryPorts(directory.led(), directory.led().transitions()));
-        var engine = shutdown.add("tiering engine", new TieringEngine(ports, configuration.tier().engine(),
-                new TieringTools(clock, random, Failpoints.NONE)));
+        var engine = new TieringEngine(ports, configuration.tier().engine(),
+                new TieringTools(clock, random, Failpoints.NONE));
+        shutdown.add("tiering engine", engine.loop());
         targets.checkKeys(engine.alarmBook());
         cluster.verification().setRefetch(engine.protector().copyJobs()::refetch);
         return engine;

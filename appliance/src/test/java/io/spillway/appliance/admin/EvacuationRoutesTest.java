@@ -181,7 +181,7 @@ class EvacuationRoutesTest {
         assertThat(used()).startsWith("4");
 
         client.post("/v1/recalls", Map.of("bucket", "raw", "key", "film.mov"));
-        assertThat(tier.routes().engine().awaitRunMoves("archive", later, Duration.ofMinutes(2))).isTrue();
+        assertThat(tier.routes().engine().loop().awaitRunMoves("archive", later, Duration.ofMinutes(2))).isTrue();
 
         assertThat(used()).startsWith("8");
     }
@@ -196,7 +196,7 @@ class EvacuationRoutesTest {
         Instant later = Instant.now().plus(Duration.ofDays(31));
         client.post("/v1/policies/archive/runs", Map.of("at", later.toString()));
         until(now -> now.objects() == 1);
-        assertThat(tier.routes().engine().awaitRunMoves("archive", later, Duration.ofMinutes(2))).isTrue();
+        assertThat(tier.routes().engine().loop().awaitRunMoves("archive", later, Duration.ofMinutes(2))).isTrue();
         return later;
     }
 
@@ -229,7 +229,7 @@ class EvacuationRoutesTest {
     @Test
     void theKeysLeaveATargetThatIsRemoved() throws Exception {
         encrypt("deep");
-        assertThat(tier.routes().engine().backUp("deep", _ -> {}).orElseThrow().isComplete()).isTrue();
+        assertThat(tier.routes().engine().backups().backUp("deep", _ -> {}).orElseThrow().isComplete()).isTrue();
         assertThat(keysIn("deep")).isNotEmpty();
         Files.move(folder.resolve("deep"), folder.resolve("away"));
         assertThatExceptionOfType(RefusedException.class).isThrownBy(() -> client.delete("/v1/targets/deep"))
@@ -259,7 +259,7 @@ class EvacuationRoutesTest {
     @Test
     void aPlainBackupInAnEncryptedTargetIsUsedOnlyIfTheOperatorTrustsIt() throws Exception {
         tier.createBucket("raw");
-        assertThat(tier.routes().engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+        assertThat(tier.routes().engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         encrypt("cold");
         Path key = Files.writeString(folder.resolve("key"),
                 tier.routes().encryption().rotateRecoveryKey().result().text());

@@ -42,7 +42,7 @@ class ExpiredControllerTest {
             node.put("raw-1", "whole", new byte[0]);
             node.addFolderTarget("cold", folder.resolve("target"));
             expireAll(node);
-            assertThat(node.routes().engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+            assertThat(node.routes().engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         }
         Map<?, ?> restored = restore(folder);
         var identity = new NodeIdentity(NodeIdentity.FORMAT,

@@ -290,7 +290,7 @@ class TierRoutesTest {
     private ActivityAnswer awaitActivity(String run, Predicate<ActivityAnswer> reached) throws Exception {
         long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
         while (true) {
-            tier.routes().engine().awaitRunMoves("archive", Instant.now(), Duration.ofMillis(100));
+            tier.routes().engine().loop().awaitRunMoves("archive", Instant.now(), Duration.ofMillis(100));
             List<ActivityAnswer> all = List.of(client.call(TransferCalls.activity()));
             Optional<ActivityAnswer> found = all.stream().filter(one -> one.run().equals(run)).filter(reached)
                     .findAny();
@@ -905,7 +905,7 @@ class TierRoutesTest {
         long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
         while (recall(Map.of("bucket", "raw-1", "key", "film.mov")).local() != 1) {
             assertThat(System.nanoTime()).as("the bytes come back").isLessThan(deadline);
-            tier.routes().engine().awaitRunMoves("archive", Instant.now(), Duration.ofMillis(200));
+            tier.routes().engine().loop().awaitRunMoves("archive", Instant.now(), Duration.ofMillis(200));
         }
     }
 

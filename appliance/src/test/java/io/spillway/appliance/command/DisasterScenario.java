@@ -123,11 +123,12 @@ abstract class DisasterScenario {
         node.put(bucket, key, bytes);
         ContainerRef ref = node.engine().findContainer(new ContainerName(bucket)).orElseThrow().ref();
         Candidates versions = node.engine().candidates();
-        node.routes().engine().move(versions.container(ref).orElseThrow(), new ObjectKey(key),
+        node.routes().engine().requestedMoves().plan(versions.container(ref).orElseThrow(), new ObjectKey(key),
                 versions.current(ref, new ObjectKey(key)).orElseThrow().generation().version(), target);
-        assertThat(node.routes().engine().awaitRunMoves("none", Instant.now().plusSeconds(3600), Duration.ofMinutes(2)))
+        assertThat(node.routes().engine().loop().awaitRunMoves("none", Instant.now().plusSeconds(3600),
+                Duration.ofMinutes(2)))
                 .isTrue();
-        await(() -> node.routes().engine().awaitRunMoves("none", Instant.now(), Duration.ofMinutes(2))
+        await(() -> node.routes().engine().loop().awaitRunMoves("none", Instant.now(), Duration.ofMinutes(2))
                 && !versions.current(ref, new ObjectKey(key)).orElseThrow().local());
     }
 
@@ -155,12 +156,12 @@ abstract class DisasterScenario {
 
     static void backUp(TierOnDisk node, String... targets) {
         for (String target : targets) {
-            assertThat(node.routes().engine().backUp(target, _ -> {}).orElseThrow().problem()).isEmpty();
+            assertThat(node.routes().engine().backups().backUp(target, _ -> {}).orElseThrow().problem()).isEmpty();
         }
     }
 
     static boolean isFenced(TierOnDisk node, String target) {
-        return node.routes().engine().backUp(target, _ -> {}).orElseThrow().problem()
+        return node.routes().engine().backups().backUp(target, _ -> {}).orElseThrow().problem()
                 .filter(why -> why.contains("take")).isPresent();
     }
 

@@ -130,7 +130,7 @@ class RestoreAfterFailoverTest extends SharedTargetScenario {
         secondary.delete("hot-1", "k");
         await(() -> {
             ahead = ahead.plusDays(8);
-            var _ = secondary.routes().engine().collect();
+            var _ = secondary.routes().engine().collector().run();
             return secondary.routes().targets().pendingGarbage("cold").objects() == 0;
         });
 
@@ -236,7 +236,7 @@ class RestoreAfterFailoverTest extends SharedTargetScenario {
     @Test
     void aFormerOwnersBucketWithoutABackupIsReported() throws Exception {
         primary.createBucket("fresh");
-        primary.routes().engine().backUpSettings("cold");
+        primary.routes().engine().backups().backUpSettings("cold");
         failOver();
         backUp(secondary, "cold");
 

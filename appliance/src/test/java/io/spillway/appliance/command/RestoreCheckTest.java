@@ -131,7 +131,7 @@ class RestoreCheckTest extends DisasterScenario {
         });
         node.put("docs", "later", new byte[1]);
         node.engine().backups().outdatedByMoves().addAll(node.engine().backups().containers(Optional.empty(), 1));
-        node.routes().engine().backUpMovedChunks();
+        node.routes().engine().backups().backUpMovedChunks();
         node.close();
 
         TierOnDisk restored = start(restore("cold"));

@@ -42,7 +42,7 @@ class RestoreCommandTest {
         live.put("raw-1", "only here", new byte[100_000]);
         live.routes().targets().add(new TargetRequest("cold", "directory",
                 Map.of("path", folder.resolve("target").toString(), "encryption", "off"), Map.of()));
-        assertThat(live.routes().engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+        assertThat(live.routes().engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
     }
 
     @AfterEach
@@ -79,18 +79,18 @@ class RestoreCommandTest {
     void aTargetThatWasTakenOverIsToldAndCanBeTakenBack() throws Exception {
         assertThat(restore("--yes").code()).isEqualTo(ExitCode.PARTLY);
 
-        live.routes().engine().checkTargets();
+        live.routes().engine().targetChecks().checkTargets();
 
         assertThat(live.routes().engine().alarms()).singleElement().extracting(Alarm::subject)
                 .isEqualTo("target cold");
         assertThat(live.routes().targets().list().getFirst().owner()).isEqualTo("another node");
         live.put("raw-1", "newer", new byte[10]);
-        assertThat(live.routes().engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isFalse();
+        assertThat(live.routes().engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isFalse();
 
         assertThat(live.routes().targets().takeOver("cold").owner()).isEqualTo("this node");
 
-        live.routes().engine().checkTargets();
-        assertThat(live.routes().engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+        live.routes().engine().targetChecks().checkTargets();
+        assertThat(live.routes().engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         assertThat(live.routes().engine().alarms()).isEmpty();
         assertThat(restore("--rehearse", "--json").out()).as("its backups are the newest again")
                 .contains("\"objects\":2");
@@ -121,7 +121,7 @@ class RestoreCommandTest {
 
     private void stillOurs() throws Exception {
         live.put("raw-1", "newer", new byte[10]);
-        assertThat(live.routes().engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+        assertThat(live.routes().engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         assertThat(live.routes().engine().alarms()).isEmpty();
     }
 

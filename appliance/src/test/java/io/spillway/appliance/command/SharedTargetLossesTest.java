@@ -130,13 +130,13 @@ class SharedTargetLossesTest extends SharedTargetScenario {
         var restored = start(restore("cold"));
         ahead = Duration.ofDays(40);
 
-        var _ = restored.routes().engine().collect();
+        var _ = restored.routes().engine().collector().run();
 
         assertThat(secondary.read("hot-1", "k")).isEqualTo(content("k"));
         int packs = files("cold", ".pack.object").size();
         restored.pair(first.cluster()).unpair(List.of());
         await(() -> {
-            var _ = restored.routes().engine().collect();
+            var _ = restored.routes().engine().collector().run();
             return files("cold", ".pack.object").size() < packs;
         });
     }
@@ -148,7 +148,7 @@ class SharedTargetLossesTest extends SharedTargetScenario {
             Files.delete(pack);
         }
         assertThat(leading.drill(UNREPLICATED).assessment().holds()).isFalse();
-        secondary.routes().engine().checkTargets();
+        secondary.routes().engine().targetChecks().checkTargets();
 
         assertThatThrownBy(() -> following.promote(false, UNREPLICATED)).hasMessageContaining("--accept lost-objects");
     }

@@ -186,14 +186,14 @@ class TieredObjectCommandsTest {
         spillway("target", "add", "next", "--encryption", "off", "--type", "directory", "--path",
                 folder.resolve("next"), "--budget",
                 "1 calls/month");
-        assertThat(tier.routes().engine().backUp("next", _ -> {})).isPresent();
+        assertThat(tier.routes().engine().backups().backUp("next", _ -> {})).isPresent();
         assertThat(spillway("target", "evacuate", "leaving")).doesNotContain("waits");
 
         assertThat(spillway("target", "evacuate", "leaving", "--to", "next", "--yes"))
                 .contains("waiting: the budget of target next is used up until ");
 
         Files.move(folder.resolve("leaving"), folder.resolve("unmounted"));
-        tier.routes().engine().checkTargets();
+        tier.routes().engine().targetChecks().checkTargets();
         assertThat(spillway("target", "evacuate", "leaving")).contains("waiting: target leaving: paused: ");
         assertThat(spillway("target", "evacuate", "leaving", "--json")).contains("\"waits\":[\"target leaving");
         spillway("job", "pause", "evacuation:leaving");

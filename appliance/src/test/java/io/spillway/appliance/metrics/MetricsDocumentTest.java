@@ -88,11 +88,12 @@ class MetricsDocumentTest {
             for (int i = 0; i < 2400 && tier.routes().runs().history("archive").getFirst().state() != State.DONE; i++) {
                 Thread.sleep(50);
             }
-            assertThat(tier.routes().engine().awaitRunMoves("archive", later, Duration.ofMinutes(2))).isTrue();
+            assertThat(tier.routes().engine().loop().awaitRunMoves("archive", later, Duration.ofMinutes(2))).isTrue();
             tier.routes().recalls().recall(new ContainerName("raw-1"), new ObjectKey("film.mov"),
                     Optional.of(Instant.now()), "r",
                     Speed.BULK);
-            assertThat(tier.routes().engine().awaitRunMoves("archive", Instant.now(), Duration.ofMinutes(2))).isTrue();
+            assertThat(tier.routes().engine().loop().awaitRunMoves("archive", Instant.now(), Duration.ofMinutes(2)))
+                    .isTrue();
             tier.createBucket("safe");
             String protect = """
                     apiVersion: spillway/v1

@@ -110,7 +110,8 @@ class BucketLifecyclesTest {
                 Instant.parse("2027-03-03T00:00:00Z")));
         assertThat(intent("logs", "small")).isEmpty();
         assertThat(intent("other", "large")).isEmpty();
-        assertThat(tier().engine().awaitRunMoves("s3-lifecycle:logs", clock.now, Duration.ofMinutes(2))).isTrue();
+        assertThat(tier().engine().loop().awaitRunMoves("s3-lifecycle:logs", clock.now, Duration.ofMinutes(2)))
+                .isTrue();
         assertThat(intent("logs", "large").orElseThrow().state().toString()).contains("Released");
 
         PolicyRunRecord run = tier().runs().history(BucketLifecycles.NAME).getFirst();
@@ -156,13 +157,14 @@ class BucketLifecyclesTest {
                 Map.of("budget", "150KiB/month"));
         clock.now = Instant.parse("2027-03-03T09:00:00Z");
         assertThat(tier().runs().runDue()).isOne();
-        assertThat(tier().engine().awaitRunMoves("s3-lifecycle:logs", clock.now, Duration.ofMinutes(2))).isTrue();
-        assertThat(tier().engine().waitReason("glacier")).as("used up").isPresent();
+        assertThat(tier().engine().loop().awaitRunMoves("s3-lifecycle:logs", clock.now, Duration.ofMinutes(2)))
+                .isTrue();
+        assertThat(tier().engine().runs().waitReason("glacier")).as("used up").isPresent();
 
         node.put("logs", "more", new byte[200_000]);
         clock.now = Instant.parse("2027-03-06T09:00:00Z");
         assertThat(tier().runs().runDue()).isOne();
-        boolean _ = tier().engine().awaitRunMoves("s3-lifecycle:logs", clock.now, Duration.ofSeconds(2));
+        boolean _ = tier().engine().loop().awaitRunMoves("s3-lifecycle:logs", clock.now, Duration.ofSeconds(2));
         assertThat(intent("logs", "more").orElseThrow().state()).isInstanceOf(TransitionState.Planned.class);
     }
 
@@ -179,7 +181,8 @@ class BucketLifecyclesTest {
         assertThat(intent("held", "large")).isEmpty();
         assertThat(intent("late", "large")).isPresent();
         hold("late");
-        assertThat(tier().engine().awaitRunMoves("s3-lifecycle:late", clock.now, Duration.ofMinutes(2))).isTrue();
+        assertThat(tier().engine().loop().awaitRunMoves("s3-lifecycle:late", clock.now, Duration.ofMinutes(2)))
+                .isTrue();
         assertThat(intent("late", "large").orElseThrow().state()).isInstanceOf(TransitionState.Abandoned.class);
 
         tier().policies().remove("held");

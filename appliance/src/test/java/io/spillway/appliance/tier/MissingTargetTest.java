@@ -90,7 +90,8 @@ class MissingTargetTest {
         ahead = Duration.ofDays(2);
         node.routes().runs().requestRun("both", Optional.empty());
         assertThat(node.routes().runs().runDue()).isPositive();
-        assertThat(node.routes().engine().awaitRunMoves("both", clock.instant(), Duration.ofMinutes(2))).isTrue();
+        assertThat(node.routes().engine().loop().awaitRunMoves("both", clock.instant(), Duration.ofMinutes(2)))
+                .isTrue();
     }
 
     private long packs(String target) throws IOException {
@@ -101,7 +102,7 @@ class MissingTargetTest {
 
     private void collectAfter(int days) throws Exception {
         ahead = ahead.plusDays(days);
-        var _ = node.routes().engine().collect();
+        var _ = node.routes().engine().collector().run();
     }
 
     /** Deleted bytes have to leave in time, whatever another target does. */
@@ -117,7 +118,7 @@ class MissingTargetTest {
                 """);
         moveEverything();
         for (String target : List.of("near", "far")) {
-            assertThat(node.routes().engine().backUp(target, _ -> {}).orElseThrow().isComplete()).isTrue();
+            assertThat(node.routes().engine().backups().backUp(target, _ -> {}).orElseThrow().isComplete()).isTrue();
             assertThat(packs(target)).isOne();
         }
         Files.move(folder.resolve("far"), folder.resolve("unmounted"));
@@ -152,7 +153,7 @@ class MissingTargetTest {
 
         register("  - { name: old, when: 'object.age > days(1)', then: { tier: [fresh, safe] } }\n");
         targets.setEvacuation("burnt", Optional.of(new Evacuation("fresh", false)));
-        assertThat(node.routes().engine().evacuate()).isTrue();
+        assertThat(node.routes().engine().loop().evacuate()).isTrue();
         assertThat(packs("fresh")).isOne();
 
         assertThatExceptionOfType(TierException.class).isThrownBy(() -> targets.remove("burnt"))

@@ -201,12 +201,13 @@ class PointersTest {
         void move() throws Exception {
             node.routes().runs().requestRun("old", Optional.empty());
             assertThat(node.routes().runs().runDue()).isPositive();
-            assertThat(node.routes().engine().awaitRunMoves("old", clock.instant(), Duration.ofMinutes(2))).isTrue();
+            assertThat(node.routes().engine().loop().awaitRunMoves("old", clock.instant(), Duration.ofMinutes(2)))
+                    .isTrue();
         }
 
         void collect(Duration after) throws Exception {
             ahead = ahead.plus(after);
-            var _ = node.routes().engine().collect();
+            var _ = node.routes().engine().collector().run();
         }
 
         @Override
@@ -349,9 +350,9 @@ class PointersTest {
         delete("small-0");
         delete("large");
         put("small-1", 30_000);
-        a.node.routes().engine().recall(a.bucket(), new ObjectKey("small-2"), "test");
+        a.node.routes().engine().requestedRecalls().recall(a.bucket(), new ObjectKey("small-2"), "test");
         await("it is back", () -> {
-            boolean _ = a.node.routes().engine().awaitRunMoves("old", clock.instant(), Duration.ofMillis(100));
+            boolean _ = a.node.routes().engine().loop().awaitRunMoves("old", clock.instant(), Duration.ofMillis(100));
             return !a.isRemote("small-2");
         });
         for (int i = 0; i < 20; i++) {
@@ -412,7 +413,8 @@ class PointersTest {
         archive();
         a.node.routes().runs().requestRun("research", Optional.empty());
         assertThat(a.node.routes().runs().runDue()).isPositive();
-        assertThat(a.node.routes().engine().awaitRunMoves("research", clock.instant(), Duration.ofMinutes(2))).isTrue();
+        assertThat(a.node.routes().engine().loop().awaitRunMoves("research", clock.instant(), Duration.ofMinutes(2)))
+                .isTrue();
         await("it is a pointer", () -> b.isRemote("large"));
         assertThat(keyOwners(a)).contains("default", "research");
         assertThat(keyOwners(b)).containsExactly("default");
@@ -493,9 +495,9 @@ class PointersTest {
     @Test
     void aRecalledObjectComesWithItsBytesAndAPackThatIsRewrittenIsFollowed() throws Exception {
         archiveAtBoth();
-        a.node.routes().engine().recall(a.bucket(), new ObjectKey("small-2"), "test");
+        a.node.routes().engine().requestedRecalls().recall(a.bucket(), new ObjectKey("small-2"), "test");
         await("it is back at both", () -> {
-            boolean _ = a.node.routes().engine().awaitRunMoves("old", clock.instant(), Duration.ofMillis(100));
+            boolean _ = a.node.routes().engine().loop().awaitRunMoves("old", clock.instant(), Duration.ofMillis(100));
             return !a.isRemote("small-2") && !b.isRemote("small-2");
         });
         delete("small-3");
@@ -604,8 +606,8 @@ class PointersTest {
         ahead = ahead.plusDays(2);
         a.move();
         b.atASection.set(() -> {
-            var _ = a.node.routes().engine().recall(a.bucket(), new ObjectKey("late-0"), "test");
-            return a.node.routes().engine().awaitRunMoves("old", clock.instant(), Duration.ofSeconds(10));
+            var _ = a.node.routes().engine().requestedRecalls().recall(a.bucket(), new ObjectKey("late-0"), "test");
+            return a.node.routes().engine().loop().awaitRunMoves("old", clock.instant(), Duration.ofSeconds(10));
         });
         b.shut = false;
 
@@ -629,8 +631,9 @@ class PointersTest {
                 case 0, 1 -> put(key, random.nextBoolean() ? 700_000 + i : 20_000 + i);
                 case 2 -> a.node.delete(BUCKET, key);
                 case 3 -> {
-                    var _ = a.node.routes().engine().recall(a.bucket(), new ObjectKey(key), "test");
-                    boolean _ = a.node.routes().engine().awaitRunMoves("old", clock.instant(), Duration.ofSeconds(5));
+                    var _ = a.node.routes().engine().requestedRecalls().recall(a.bucket(), new ObjectKey(key), "test");
+                    boolean _ = a.node.routes().engine().loop().awaitRunMoves("old", clock.instant(),
+                            Duration.ofSeconds(5));
                 }
                 case 4 -> {
                     ahead = ahead.plusDays(2);

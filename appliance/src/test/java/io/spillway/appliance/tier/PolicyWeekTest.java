@@ -99,7 +99,7 @@ class PolicyWeekTest {
             }
             if (!down && tier().runs().runDue() > 0) {
                 boolean away = Files.exists(folder.resolve("unmounted"));
-                tier().engine().awaitRunMoves("hot", clock.now, Duration.ofMillis(away ? 100 : 120_000));
+                tier().engine().loop().awaitRunMoves("hot", clock.now, Duration.ofMillis(away ? 100 : 120_000));
             }
         }
         List<String> ran = new ArrayList<>();
@@ -196,7 +196,7 @@ class PolicyWeekTest {
         node.applyByPlan("hot");
         tier().runs().requestRun("hot", Optional.empty());
         assertThat(tier().runs().runDue()).isOne();
-        assertThat(tier().engine().awaitRunMoves("hot", clock.now, Duration.ofMinutes(2))).isTrue();
+        assertThat(tier().engine().loop().awaitRunMoves("hot", clock.now, Duration.ofMinutes(2))).isTrue();
         tier().plans().costPromises().recordActualPolicyUsage();
         node.close();
         clock.now = MONDAY.plus(Duration.ofDays(10)).minusSeconds(1);

@@ -88,13 +88,13 @@ class StorageRuleTest {
         node.put("raw", "old", content);
         apply("- { name: out, when: object.size > 5, then: { tier: cold } }\n");
         run();
-        assertThat(tier().engine().awaitRunMoves("p", clock.now, Duration.ofMinutes(2))).isTrue();
+        assertThat(tier().engine().loop().awaitRunMoves("p", clock.now, Duration.ofMinutes(2))).isTrue();
         assertThat(candidate("old").local()).isFalse();
     }
 
     private void recall() throws Exception {
-        tier().engine().recall(bucket(), new ObjectKey("old"), "test");
-        assertThat(tier().engine().awaitRunMoves("p", clock.now, Duration.ofMinutes(2))).isTrue();
+        tier().engine().requestedRecalls().recall(bucket(), new ObjectKey("old"), "test");
+        assertThat(tier().engine().loop().awaitRunMoves("p", clock.now, Duration.ofMinutes(2))).isTrue();
         assertThat(candidate("old").target()).isEmpty();
         assertThat(node.read("raw", "old")).isEqualTo(content);
     }

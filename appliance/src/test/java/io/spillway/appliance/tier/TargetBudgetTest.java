@@ -107,13 +107,13 @@ class TargetBudgetTest {
                     .isEqualTo(cold.budget());
 
             clock.now = clock.now.plus(Duration.ofDays(1));
-            assertThat(node.routes().engine().awaitRunMoves("all", clock.now, Duration.ofMinutes(2))).isTrue();
+            assertThat(node.routes().engine().loop().awaitRunMoves("all", clock.now, Duration.ofMinutes(2))).isTrue();
             assertThat(isThere(node, "second")).isTrue();
 
             move(node, "third");
             assertThat(isThere(node, "third")).isFalse();
             assertThat(node.routes().targets().setRateLimit("cold", Map.of("budget", "none")).rest()).isEmpty();
-            assertThat(node.routes().engine().awaitRunMoves("all", clock.now, Duration.ofMinutes(2))).isTrue();
+            assertThat(node.routes().engine().loop().awaitRunMoves("all", clock.now, Duration.ofMinutes(2))).isTrue();
             assertThat(isThere(node, "third")).as("without a restart").isTrue();
         }
     }
@@ -214,7 +214,7 @@ class TargetBudgetTest {
         }
         node.routes().runs().requestRun("all", Optional.empty());
         assertThat(node.routes().runs().runDue()).isPositive();
-        assertThat(node.routes().engine().awaitRunMoves("all", clock.now, Duration.ofMinutes(2))).isTrue();
+        assertThat(node.routes().engine().loop().awaitRunMoves("all", clock.now, Duration.ofMinutes(2))).isTrue();
     }
 
     private static boolean isThere(TierOnDisk node, String key) throws Exception {

@@ -102,8 +102,8 @@ class JobKindsTest {
     class BulkRecalls implements JobContract {
         @BeforeEach
         void moveOut() throws Exception {
-            tier.engine().move(bucket, KEY, object().generation().version(), "cold");
-            assertThat(tier.engine().awaitRunMoves("none", Instant.now(), Duration.ofMinutes(2))).isTrue();
+            tier.engine().requestedMoves().plan(bucket, KEY, object().generation().version(), "cold");
+            assertThat(tier.engine().loop().awaitRunMoves("none", Instant.now(), Duration.ofMinutes(2))).isTrue();
         }
 
         @Override
@@ -134,8 +134,8 @@ class JobKindsTest {
         void moveOut() throws Exception {
             tier.targets().add(new TargetRequest("other", "directory",
                     Map.of("path", folder.resolve("other").toString()), Map.of()));
-            tier.engine().move(bucket, KEY, object().generation().version(), "cold");
-            assertThat(tier.engine().awaitRunMoves("none", Instant.now(), Duration.ofMinutes(2))).isTrue();
+            tier.engine().requestedMoves().plan(bucket, KEY, object().generation().version(), "cold");
+            assertThat(tier.engine().loop().awaitRunMoves("none", Instant.now(), Duration.ofMinutes(2))).isTrue();
             // The engine can move nothing until the job has begun to wait for it.
             Path away = Files.move(folder.resolve("cold"), folder.resolve("away"));
             Ticker returnsTheTarget = new Ticker() {
@@ -147,7 +147,7 @@ class JobKindsTest {
                 @Override
                 public void park(long nanos) {
                     var _ = away.toFile().renameTo(folder.resolve("cold").toFile());
-                    tier.engine().retryTarget("cold");
+                    tier.engine().targetChecks().retryTarget("cold");
                     Ticker.super.park(nanos);
                 }
             };

@@ -214,7 +214,7 @@ public final class TierOnDisk implements AutoCloseable {
         beans.registerSingleton(keys);
         List.of(MasterKeyRotation.class, PolicyScheduler.class, Webhooks.class).forEach(beans::getBean);
         beans.getBean(BackupScheduler.class).start();
-        beans.getBean(TieringEngine.class).start();
+        beans.getBean(TieringEngine.class).loop().start();
         return new TierOnDisk(AccountName.DEFAULT, parts, cluster, beans, keys, master, clock,
                 folder.resolve("data/directory"));
     }

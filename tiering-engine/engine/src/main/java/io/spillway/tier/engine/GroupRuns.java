@@ -1,6 +1,7 @@
 package io.spillway.tier.engine;
 
 import java.io.IOException;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -14,6 +15,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
 import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule;
 import io.spillway.tier.journal.IntentJournal;
@@ -34,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * Runs policies. With several groups, the root's leader keeps the run's record and hands one bucket after the other to
  * its leader, together with the totals so far. So a run has one cursor and one budget, wherever its buckets are.
  */
-final class GroupRuns {
+public final class GroupRuns {
     private static final Logger LOG = LoggerFactory.getLogger(GroupRuns.class);
 
     private final TieringPorts ports;
@@ -48,6 +50,7 @@ final class GroupRuns {
     private final LongSupplier releasedElsewhere;
     private final Runnable wakeEngine;
     private final BooleanSupplier closed;
+    private final Clock clock;
     private final Peers.Service<RunCalls> otherNodes;
 
     interface RunCalls {
@@ -68,7 +71,7 @@ final class GroupRuns {
 
     GroupRuns(TieringPorts ports, AlarmBook alarms, IntentJournal journal, PressureRelief relief, Spending spending,
             ExpiryBrakeAlarms brakes, LongSupplier releasedElsewhere, Runnable wakeEngine,
-            BooleanSupplier closed) {
+            BooleanSupplier closed, Clock clock) {
         this.ports = ports;
         this.alarms = alarms;
         this.journal = journal;
@@ -81,11 +84,18 @@ final class GroupRuns {
                         .flatMap(version -> version.policy().protect().target()).isPresent());
         this.wakeEngine = wakeEngine;
         this.closed = closed;
+        this.clock = clock;
         this.peers = ports.node().leadership().peers();
         this.otherNodes = peers.register(RunCalls.class, scan -> peers.runForPeer(() -> serve(scan)));
     }
 
-    RunReport run(RunRequest request, RunControl course) throws ObjectStoreException {
+    /** Plans one run of a policy. The planned moves start at once in the background. */
+    public RunReport run(RunRequest request) throws ObjectStoreException {
+        return run(request, RunControl.FULL_RUN);
+    }
+
+    /** Plans a run that may resume from a cursor and stop early. */
+    public RunReport run(RunRequest request, RunControl course) throws ObjectStoreException {
         if (peers.leadsAll() || needsRoot(request)) {
             return runLocally(request, course, brakes::refresh);
         }
@@ -167,5 +177,48 @@ final class GroupRuns {
                 () -> alarms.clear(goal));
         wakeEngine.run();
         return report;
+    }
+
+    /** Returns why the policy's moves are blocked, and until when; empty if they are not. */
+    public Optional<Spending.WaitReason> waitReason(Policy policy) throws ObjectStoreException {
+        Instant now = clock.instant();
+        Instant opens = policy.window().nextOpenTime(now);
+        return opens.isAfter(now)
+                ? Optional.of(new Spending.WaitReason("the policy moves bytes only " + policy.window(),
+                        Optional.of(opens)))
+                : spending.waitReason(policy);
+    }
+
+    /** Returns why moves to a target are blocked, for example by its budget. */
+    public Optional<Spending.WaitReason> waitReason(String target) {
+        return ports.targets().movePause(target).map(rest -> new Spending.WaitReason(rest.reason(),
+                Optional.of(rest.until())));
+    }
+
+    /**
+     * Returns the policy as adjusted for the pool's current usage, without side effects.
+     *
+     * @param notes receives the usage or an unreachable goal, if the policy has a capacity rule
+     */
+    public Policy previewUnderPressure(Policy.PolicyVersion version, Instant instant, Consumer<String> notes)
+            throws ObjectStoreException {
+        var pressed = relief
+                .preview(new RunRequest(version, instant, RunRequest.Reach.EVERYTHING),
+                        releasedElsewhere);
+        if (version.policy().rules().stream().anyMatch(rule -> rule.pressure() != null)) {
+            notes.accept(pressed.shortfall().map("it cannot reach its low mark: "::concat)
+                    .orElseGet(() -> "the pool is %.0f%% full, counting the volumes' reserve"
+                            .formatted(100 * ports.store().pool().use().get().used())));
+        }
+        return pressed.request().policy().policy();
+    }
+
+    /** Whether a rule of the policy has space to free now. If none has, its alarm ends. */
+    public boolean isUnderPressure(Policy policy) throws ObjectStoreException {
+        boolean on = relief.hasActiveRule(policy);
+        if (!on) {
+            alarms.clear(PressureRelief.shortfallAlarmSubject(policy.name()));
+        }
+        return on;
     }
 }

@@ -107,6 +107,15 @@ public record Committer(IntentJournal journal, PolicyGate gate, MoveSettings set
                 && !gate.isUrgent(intent) ? withGrace : committed.releaseDue();
     }
 
+    /** Returns the intent with the time from which its former copy may really go. */
+    public Intent withGrace(Intent intent) {
+        return intent.state() instanceof TransitionState.Committed committed
+                ? new Intent(intent.id(), intent.container(), intent.generation(), intent.cause(), intent.movement(),
+                        intent.planned(), new TransitionState.Committed(committed.remote(), committed.evidence(),
+                                releaseDue(intent, committed), committed.former()))
+                : intent;
+    }
+
     /** Returns when a pack that gets dead bytes now must be rewritten. */
     public Instant compactionDue() {
         return nowPlus(settings.packs().compactionDelay());

@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Cohort;
@@ -17,6 +19,7 @@ import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.TransitionState.Abandonable;
 import io.spillway.cluster.api.transition.Transitions;
+import io.spillway.tier.evidence.Segments;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.move.RecallWriter;
@@ -43,6 +46,21 @@ public final class RequestedRecalls {
         this.gate = gate;
         this.clock = clock;
         this.wakeEngine = wakeEngine;
+    }
+
+    /** Requests the permanent recall of an object, which starts at once. */
+    public RecallRequests.Answer recall(ContainerRef container, ObjectKey key, String requestId)
+            throws ObjectStoreException {
+        return recall(container, key, requestId, Speed.BULK);
+    }
+
+    /** Requests a recall, using the given restore speed if the object is archived. */
+    public RecallRequests.Answer recall(ContainerRef container, ObjectKey key, String requestId, Speed speed)
+            throws ObjectStoreException {
+        var answer = requests.recall(container, key,
+                new Cause.ByRequest(requestId, clock.instant()), speed);
+        wakeEngine.run();
+        return answer;
     }
 
     /** Sets the jobs whose recalls must not start. */

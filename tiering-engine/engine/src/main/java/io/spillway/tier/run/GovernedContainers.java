@@ -1,5 +1,6 @@
 package io.spillway.tier.run;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -9,6 +10,8 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.policy.scope.Glob;
+import io.spillway.policy.scope.Scope;
 
 /** Walks over the containers that a policy applies to, in the order of their names. */
 public final class GovernedContainers {
@@ -37,5 +40,15 @@ public final class GovernedContainers {
             }
             page = candidates.containers(Optional.of(page.getLast().name()), PAGE_SIZE);
         }
+    }
+
+    /** The names in a policy's scope that no container has now; one may come later. */
+    public static List<Glob> unmatchedPatterns(Candidates candidates, Scope scope) throws ObjectStoreException {
+        List<Glob> left = new ArrayList<>(scope.containers());
+        forEach(candidates, bucket -> scope.coversAccount(bucket.account().value()), Optional.empty(), bucket -> {
+            left.removeIf(glob -> glob.matches(bucket.name().value()));
+            return !left.isEmpty();
+        });
+        return left;
     }
 }

@@ -2,6 +2,7 @@ package io.spillway.tier.run;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
@@ -26,7 +27,7 @@ import io.spillway.tier.targets.Targets;
 
 /** Moves that clients ask for by writing an object with a storage class. */
 public record RequestedMoves(Candidates candidates, IntentJournal journal, Targets targets,
-        PolicyVersions policies) {
+        PolicyVersions policies, InstantSource clock) {
 
     /** The request ID stored as the cause of these moves. */
     static final String REQUEST_ID = "storage-class";
@@ -35,12 +36,14 @@ public record RequestedMoves(Candidates candidates, IntentJournal journal, Targe
     private static final int MAX_ATTEMPTS = 3;
 
     /**
-     * Plans the move of one version. As with lifecycle rules, a hold or a recall rule of the bucket's policy wins.
+     * Plans the move of one version. The next round takes it up, so that small objects share packs.
+     * As with lifecycle rules, a hold or a recall rule of the bucket's policy wins.
      *
      * @throws ObjectStoreException.Unavailable if the version is on its way elsewhere
      */
-    public void plan(ContainerEntry container, ObjectKey key, VersionId version, String target, Instant now)
+    public void plan(ContainerEntry container, ObjectKey key, VersionId version, String target)
             throws ObjectStoreException {
+        Instant now = clock.instant();
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             if (tryToPlan(container, key, version, policies.destination(container, target), now)) {
                 return;

@@ -68,4 +68,9 @@ public interface Targets {
     default boolean isNearBudget(String name) {
         return false;
     }
+
+    /** Whether a target is open, and is not being evacuated. */
+    default boolean acceptsObjects(String target) {
+        return find(target).isPresent() && evacuation(target).isEmpty();
+    }
 }

@@ -134,7 +134,7 @@ final class Audit {
 
     /** After all garbage was collected, and a backup: only what pointers name, one copy of each, nothing half sent. */
     void nothingButWhatIsNeededIsLeft() throws Exception {
-        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+        assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         assertThat(standing()).containsExactlyInAnyOrderElementsOf(pointedTo());
         onlyDailyBackupsAreLeft();
         assertThat(uploadKeys()).isEmpty();

@@ -122,7 +122,7 @@ public abstract class CrashMatrix {
     private static void collectEverything(TestNode node) throws Exception {
         node.clock().advance(TestNode.GARBAGE_GRACE.multipliedBy(4));
         for (int i = 0; i < 3; i++) {
-            node.engine().collect();
+            node.engine().collector().run();
             node.clock().advance(TestNode.LONGEST_UPLOAD.plusHours(1));
         }
     }

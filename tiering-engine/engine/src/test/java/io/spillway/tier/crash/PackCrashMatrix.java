@@ -89,7 +89,7 @@ public abstract class PackCrashMatrix extends CrashMatrix {
             void tell(TestNode node) throws Exception {
                 List<String> keys = node.list().stream().filter(key -> !key.equals("small-0")).toList();
                 for (String key : keys) {
-                    node.engine().recall(node.bucket().ref(), new ObjectKey(key), "test");
+                    node.engine().requestedRecalls().recall(node.bucket().ref(), new ObjectKey(key), "test");
                 }
                 assertThat(node.settle(node.clock().instant())).isTrue();
                 for (String key : keys) {
@@ -167,7 +167,7 @@ public abstract class PackCrashMatrix extends CrashMatrix {
             void tell(TestNode node) throws Exception {
                 do {
                     assertThat(node.settle(node.clock().instant())).isTrue();
-                } while (node.engine().evacuate());
+                } while (node.engine().loop().evacuate());
                 node.clock().advance(TestNode.RELEASE_GRACE.plusMinutes(1));
                 release(node);
                 collectAfter(node, TestNode.GARBAGE_GRACE);
@@ -177,8 +177,9 @@ public abstract class PackCrashMatrix extends CrashMatrix {
         COPIES(Step.ATTEMPT, Step.PUT, Step.COMMIT, Step.BACKUP_PUT, Step.BACKUP_RECORD, Step.REMOVE, Step.SETTLE) {
             @Override
             void begin(TestNode node, Ledger ledger) throws Exception {
-                node.engine().run(new RunRequest(node.inForce(Policies.inBoth(1)), node.clock().instant().plus(MONTH),
-                        RunRequest.Reach.EVERYTHING));
+                node.engine().runs()
+                        .run(new RunRequest(node.inForce(Policies.inBoth(1)), node.clock().instant().plus(MONTH),
+                                RunRequest.Reach.EVERYTHING));
                 assertThat(node.settle(node.clock().instant())).isTrue();
                 release(node);
                 node.emptyInto("far");
@@ -188,7 +189,7 @@ public abstract class PackCrashMatrix extends CrashMatrix {
             void tell(TestNode node) throws Exception {
                 do {
                     assertThat(node.settle(node.clock().instant())).isTrue();
-                } while (node.engine().evacuate());
+                } while (node.engine().loop().evacuate());
                 // What a process has left half may have been sent anew.
                 node.clock().advance(TestNode.RELEASE_GRACE.plusMinutes(1));
                 release(node);
@@ -284,8 +285,9 @@ public abstract class PackCrashMatrix extends CrashMatrix {
 
     /** All are planned; then a newer version of the policy holds one of them back. */
     private static void move(TestNode node) throws Exception {
-        node.engine().run(new RunRequest(node.inForce(Policies.everything(1)), node.clock().instant().plus(MONTH),
-                RunRequest.Reach.EVERYTHING));
+        node.engine().runs()
+                .run(new RunRequest(node.inForce(Policies.everything(1)), node.clock().instant().plus(MONTH),
+                        RunRequest.Reach.EVERYTHING));
         node.inForce(Policies.archive(2));
         assertThat(node.settle(node.clock().instant())).as("moves come to an end").isTrue();
     }
@@ -298,7 +300,7 @@ public abstract class PackCrashMatrix extends CrashMatrix {
         node.clock().advance(time);
         for (int i = 0; i < 3; i++) {
             node.clock().advance(TestNode.LONGEST_UPLOAD.plusHours(1));
-            node.engine().collect();
+            node.engine().collector().run();
         }
     }
 

@@ -49,7 +49,7 @@ final class Story {
         loseRemoteCopyOf("lost");
         expect(node.settle(monthAhead()), "the second releases are done");
 
-        node.engine().recall(node.bucket().ref(), new ObjectKey("a"), "story");
+        node.engine().requestedRecalls().recall(node.bucket().ref(), new ObjectKey("a"), "story");
         expect(node.settle(now()), "the recall is done");
         synchronized (Endings.STANDSTILL) {
             node.delete("b");
@@ -67,13 +67,13 @@ final class Story {
     /** The intents of all are planned; then a newer version of the policy holds one of them back at its commit. */
     private void moveEverythingButWhatIsHeldLate() throws Exception {
         var first = node.inForce(Policies.everything(1));
-        node.engine().run(new RunRequest(first, monthAhead(), RunRequest.Reach.EVERYTHING));
+        node.engine().runs().run(new RunRequest(first, monthAhead(), RunRequest.Reach.EVERYTHING));
         node.inForce(Policies.archive(2));
         expect(node.settle(now()), "the first moves are done");
     }
 
     private void plan() throws Exception {
-        RunReport report = node.engine()
+        RunReport report = node.engine().runs()
                 .run(new RunRequest(node.inForce(Policies.archive(2)), monthAhead(), RunRequest.Reach.EVERYTHING));
         expect(report.problems().isEmpty(), "the policy runs without problems");
     }
@@ -90,10 +90,10 @@ final class Story {
     /** Past the grace of remote objects, and then twice past the longest upload. */
     private void collectGarbage() throws Exception {
         node.clock().advance(TestNode.GARBAGE_GRACE.plusHours(1));
-        node.engine().collect();
+        node.engine().collector().run();
         for (int i = 0; i < 2; i++) {
             node.clock().advance(TestNode.LONGEST_UPLOAD.plusHours(1));
-            node.engine().collect();
+            node.engine().collector().run();
         }
     }
 

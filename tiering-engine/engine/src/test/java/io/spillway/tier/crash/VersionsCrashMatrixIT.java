@@ -72,15 +72,16 @@ final class VersionsCrashMatrixIT {
             var planned = new Former("planned");
             var committed = new Former("committed");
             var released = new Former("released");
-            node.engine().run(new RunRequest(node.inForce(Policies.archive(2)), node.clock().instant().plus(MONTH),
-                    RunRequest.Reach.EVERYTHING));
+            node.engine().runs()
+                    .run(new RunRequest(node.inForce(Policies.archive(2)), node.clock().instant().plus(MONTH),
+                            RunRequest.Reach.EVERYTHING));
             planned.change();
             assertThat(node.settle(node.clock().instant())).as("moves come to an end").isTrue();
             committed.change();
             assertThat(node.settle(node.clock().instant().plus(MONTH))).as("releases come to an end").isTrue();
             released.change();
             node.clock().advance(TestNode.GARBAGE_GRACE.plusHours(1));
-            node.engine().collect();
+            node.engine().collector().run();
         }
 
         private void set(Versioning versioning) throws Exception {

@@ -284,7 +284,7 @@ class ArchiveClassTest extends EngineScenario {
     void aRecallWaitsForOneRestoreOfThePack() throws Exception {
         archived();
         for (int i = 0; i < SMALL; i++) {
-            node.engine().recall(node.bucket().ref(), new ObjectKey("small-" + i), "test");
+            node.engine().requestedRecalls().recall(node.bucket().ref(), new ObjectKey("small-" + i), "test");
         }
 
         assertThat(node.settle(now())).as("it takes hours, for which nobody waits").isTrue();
@@ -304,7 +304,7 @@ class ArchiveClassTest extends EngineScenario {
     @Test
     void aRuleThatNamesAnotherTargetHasEachPackRestoredAndMovesIt() throws Exception {
         archived();
-        node.engine().run(new RunRequest(node.inForce(Policies.version(2, """
+        node.engine().runs().run(new RunRequest(node.inForce(Policies.version(2, """
                 apiVersion: spillway/v1
                 policy: archive
                 applies: { account: default, containers: ["raw-*"] }
@@ -331,10 +331,10 @@ class ArchiveClassTest extends EngineScenario {
     void anArchiveIsEmptiedOnceItsPacksAreRestored() throws Exception {
         archived();
         node.empty(true);
-        assertThat(node.engine().evacuate()).isFalse();
+        assertThat(node.engine().loop().evacuate()).isFalse();
         assertThat(cloud.requests()).as("a pause restores nothing").isEmpty();
         node.empty(false);
-        assertThat(node.engine().evacuate()).isTrue();
+        assertThat(node.engine().loop().evacuate()).isTrue();
         assertThat(cloud.requests()).as("one for each pack").hasSize(2);
         assertThat(node.engine().restores().runningCount("cold")).isEqualTo(2);
         node.close();
@@ -345,7 +345,7 @@ class ArchiveClassTest extends EngineScenario {
         pass(TAKES.plusMinutes(1));
         do {
             assertThat(node.settle(now())).isTrue();
-        } while (node.engine().evacuate());
+        } while (node.engine().loop().evacuate());
 
         for (int i = 0; i < SMALL; i++) {
             assertThat(((Location.Remote) location("small-" + i)).copy().target()).isEqualTo("deep");
@@ -389,7 +389,7 @@ class ArchiveClassTest extends EngineScenario {
 
     private void past(Duration time) throws Exception {
         node.clock().advance(time);
-        node.engine().collect();
+        node.engine().collector().run();
     }
 
     private String packOf(String key) throws Exception {

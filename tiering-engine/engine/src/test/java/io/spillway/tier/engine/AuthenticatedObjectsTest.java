@@ -41,13 +41,13 @@ class AuthenticatedObjectsTest extends EngineScenario {
         node.delete("k");
         collectPastTheGrace();
         node.clock().advance(TestNode.DEAD);
-        node.engine().collect();
+        node.engine().collector().run();
         collectPastTheGrace();
         assertThat(remoteKeys()).hasSize(2).isNotEqualTo(packs);
         assertReadable(false);
 
         for (int size : SIZES) {
-            node.engine().recall(node.bucket().ref(), new ObjectKey("s" + size), "job");
+            node.engine().requestedRecalls().recall(node.bucket().ref(), new ObjectKey("s" + size), "job");
         }
         for (int size : SIZES) {
             node.workUntil(() -> node.candidate("s" + size).local());

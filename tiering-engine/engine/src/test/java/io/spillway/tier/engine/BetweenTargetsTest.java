@@ -82,7 +82,7 @@ class BetweenTargetsTest extends EngineScenario {
     private void evacuate() throws Exception {
         do {
             assertThat(node.settle(now())).isTrue();
-        } while (node.engine().evacuate());
+        } while (node.engine().loop().evacuate());
     }
 
     private void everythingReads() throws Exception {
@@ -167,7 +167,8 @@ class BetweenTargetsTest extends EngineScenario {
             }
         }
 
-        assertThat(node.engine().recall(node.bucket().ref(), new ObjectKey("small-03"), "r1")).isEqualTo(Answer.BUSY);
+        assertThat(node.engine().requestedRecalls().recall(node.bucket().ref(), new ObjectKey("small-03"), "r1"))
+                .isEqualTo(Answer.BUSY);
 
         assertThat(targets()).containsExactly("deep");
         everythingReads();
@@ -217,7 +218,7 @@ class BetweenTargetsTest extends EngineScenario {
         collectPastTheGrace();
         assertThat(packs(node.cloud())).isEmpty();
         node.clock().advance(TestNode.DEAD);
-        node.engine().collect();
+        node.engine().collector().run();
         collectPastTheGrace();
         assertThat(packs(node.deep())).hasSize(1);
         assertThat(notes()).isEmpty();
@@ -249,11 +250,11 @@ class BetweenTargetsTest extends EngineScenario {
         node.deepFaults().onPut((_, _, _, _, _) -> {
             throw new CloudException.Unavailable("it is away", Duration.ofSeconds(1));
         });
-        assertThat(node.engine().evacuate()).isTrue();
+        assertThat(node.engine().loop().evacuate()).isTrue();
         // Once the target is paused, no run of a policy waits for it.
         boolean _ = node.settle(now(), Duration.ofSeconds(1));
         assertThat(targets()).containsExactly("cold");
-        assertThat(node.engine().evacuate()).as("more would only wait too").isFalse();
+        assertThat(node.engine().loop().evacuate()).as("more would only wait too").isFalse();
         everythingReads();
         node.deepFaults().none();
         faults.onOpen((_, _, _) -> {
@@ -293,12 +294,12 @@ class BetweenTargetsTest extends EngineScenario {
         node.deepFaults().onPut((_, _, _, _, _) -> {
             throw new CloudException.AccessDenied("it is read-only");
         });
-        assertThat(node.engine().evacuate()).isTrue();
+        assertThat(node.engine().loop().evacuate()).isTrue();
         boolean _ = node.settle(now(), Duration.ofSeconds(1));
         node.emptyInto("far");
         for (int i = 0; i < 20 && (i < 3 || targets().contains("cold")); i++) {
             boolean _ = node.settle(now(), Duration.ofSeconds(5));
-            boolean _ = node.engine().evacuate();
+            boolean _ = node.engine().loop().evacuate();
             // What was given up just now may have stood in the way.
             node.clock().advance(Duration.ofMinutes(1));
         }
@@ -325,7 +326,7 @@ class BetweenTargetsTest extends EngineScenario {
             assertThatThrownBy(() -> node.read(key)).isInstanceOf(ObjectStoreException.Damaged.class);
         }
         node.empty(false);
-        assertThat(node.engine().evacuate()).isTrue();
+        assertThat(node.engine().loop().evacuate()).isTrue();
         boolean _ = node.settle(now(), Duration.ofSeconds(5));
 
         assertThat(node.engine().alarms()).as("for each of two packs, one of reads and one of moves").hasSizeBetween(2,
@@ -344,7 +345,7 @@ class BetweenTargetsTest extends EngineScenario {
 
         int attempts = 0;
         for (int minute = 0; minute < 120; minute += 5) {
-            for (int round = 0; round < 3 && node.engine().evacuate(); round++) {
+            for (int round = 0; round < 3 && node.engine().loop().evacuate(); round++) {
                 assertThat(node.settle(now())).isTrue();
                 attempts++;
             }
@@ -355,7 +356,7 @@ class BetweenTargetsTest extends EngineScenario {
 
         faults.none();
         node.empty(true);
-        assertThat(node.engine().evacuate()).isFalse();
+        assertThat(node.engine().loop().evacuate()).isFalse();
         node.empty(false);
         evacuate();
         assertThat(targets()).as("resuming retries at once").containsExactly("deep");
@@ -392,7 +393,7 @@ class BetweenTargetsTest extends EngineScenario {
         collectPastTheGrace();
         if (theyWereDue) {
             node.clock().advance(TestNode.DEAD);
-            node.engine().collect();
+            node.engine().collector().run();
         }
         deepLosesItsPacks();
         node.emptyNoMore();
@@ -401,7 +402,7 @@ class BetweenTargetsTest extends EngineScenario {
         assertThat(packs(node.cloud())).containsExactly(former);
 
         node.clock().advance(TestNode.DEAD);
-        node.engine().collect();
+        node.engine().collector().run();
         collectPastTheGrace();
         assertThat(packs(node.cloud())).hasSize(1).doesNotContain(former);
         everythingReads();
@@ -412,7 +413,8 @@ class BetweenTargetsTest extends EngineScenario {
         tierAll();
         node.empty(false);
         evacuate();
-        assertThat(node.engine().recall(node.bucket().ref(), node.candidate("small-07").generation().key(), "test"))
+        assertThat(node.engine().requestedRecalls().recall(node.bucket().ref(),
+                node.candidate("small-07").generation().key(), "test"))
                 .isEqualTo(Answer.PLANNED);
         assertThat(node.settle(now())).isTrue();
         assertThat(location("small-07")).isInstanceOf(Location.Near.class);
@@ -429,10 +431,10 @@ class BetweenTargetsTest extends EngineScenario {
     void itIsPausedAndCalledOff() throws Exception {
         tierAll();
         node.empty(false);
-        assertThat(node.engine().evacuate()).isTrue();
+        assertThat(node.engine().loop().evacuate()).isTrue();
         node.empty(true);
         assertThat(node.settle(now())).as("a pause holds nobody else up").isTrue();
-        assertThat(node.engine().evacuate()).isFalse();
+        assertThat(node.engine().loop().evacuate()).isFalse();
         assertThat(targets()).containsExactly("cold");
         node.emptyNoMore();
         assertThat(node.settle(now())).isTrue();
@@ -480,11 +482,11 @@ class BetweenTargetsTest extends EngineScenario {
     void aTimelineMovesWhatIsInAnotherTarget() throws Exception {
         tierAll();
         PolicyVersion steps = node.inForce(steps());
-        assertThat(node.engine().run(new RunRequest(steps, monthAhead(), RunRequest.Reach.EVERYTHING)).rules())
+        assertThat(node.engine().runs().run(new RunRequest(steps, monthAhead(), RunRequest.Reach.EVERYTHING)).rules())
                 .allSatisfy(rule -> assertThat(rule.planned()).isZero());
         put("never-in-cold", bytes(30, 9_000));
         node.clock().advance(Duration.ofDays(181));
-        var report = node.engine().run(new RunRequest(steps, now(), RunRequest.Reach.CHANGED));
+        var report = node.engine().runs().run(new RunRequest(steps, now(), RunRequest.Reach.CHANGED));
         assertThat(report.rules()).extracting(RuleCount::planned).containsExactlyInAnyOrder(0L, SMALL + 2L);
         assertThat(node.settle(monthAhead())).isTrue();
         assertThat(targets()).containsExactly("deep");
@@ -531,12 +533,12 @@ class BetweenTargetsTest extends EngineScenario {
         });
         node = TestNode.open(folder, setup);
         try {
-            var _ = node.engine().evacuate();
+            var _ = node.engine().loop().evacuate();
             for (int i = 0; i < 600 && dead.get() == 0; i++) {
-                node.engine().awaitRunMoves("archive", now(), Duration.ofMillis(300));
+                node.engine().loop().awaitRunMoves("archive", now(), Duration.ofMillis(300));
                 node.clock().advance(TestNode.GARBAGE_GRACE);
                 if (i > 2) {
-                    node.engine().collect();
+                    node.engine().collector().run();
                 }
             }
         } catch (Ended _) {

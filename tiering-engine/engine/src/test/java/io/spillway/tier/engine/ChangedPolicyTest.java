@@ -95,7 +95,7 @@ class ChangedPolicyTest extends EngineScenario {
     }
 
     private void moveUnlessKept() throws Exception {
-        var _ = node.engine().run(new RunRequest(node.inForce(Policies.version(1, UNLESS_KEPT)), now(),
+        var _ = node.engine().runs().run(new RunRequest(node.inForce(Policies.version(1, UNLESS_KEPT)), now(),
                 RunRequest.Reach.EVERYTHING));
         assertThat(node.settle(now())).isTrue();
     }
@@ -108,8 +108,10 @@ class ChangedPolicyTest extends EngineScenario {
         var policy = node.inForce(
                 Policies.version(1, UNLESS_KEPT.replace("tag(\"project\") == \"apollo\"", "folder(1).age > days(1)")));
 
-        assertThat(node.engine().run(new RunRequest(policy, now(), RunRequest.Reach.EVERYTHING)).rules().getLast()
-                .planned()).isOne();
+        assertThat(
+                node.engine().runs().run(new RunRequest(policy, now(), RunRequest.Reach.EVERYTHING)).rules().getLast()
+                        .planned())
+                .isOne();
 
         assertThat(node.settle(now())).isTrue();
         assertThat(node.candidate("apollo/old").target()).isEmpty();

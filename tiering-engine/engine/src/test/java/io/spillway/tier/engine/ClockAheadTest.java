@@ -17,10 +17,10 @@ class ClockAheadTest extends EngineScenario {
         tier();
         assertThat(node.settle(monthAhead())).isTrue();
         whileAhead(() -> node.delete("k"));
-        node.engine().collect();
+        node.engine().collector().run();
         assertThat(remoteKeys()).as("not before the grace is over").hasSize(1);
         node.clock().advance(TestNode.GARBAGE_GRACE.multipliedBy(2).plusHours(1));
-        node.engine().collect();
+        node.engine().collector().run();
         assertThat(remoteKeys()).isEmpty();
         assertThat(notes()).isEmpty();
     }

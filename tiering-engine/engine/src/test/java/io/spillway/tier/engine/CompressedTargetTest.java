@@ -132,7 +132,7 @@ class CompressedTargetTest extends EngineScenario {
                 rules:
                   - { name: all, when: 'true', then: { tier: %s } }
                 """.formatted(rule)));
-        RunReport _ = node.engine().run(new RunRequest(policy, monthAhead(), RunRequest.Reach.EVERYTHING));
+        RunReport _ = node.engine().runs().run(new RunRequest(policy, monthAhead(), RunRequest.Reach.EVERYTHING));
         assertThat(node.settle(now())).isTrue();
         node.clock().advance(TestNode.RELEASE_GRACE.plusMinutes(1));
         assertThat(node.settle(monthAhead())).isTrue();
@@ -176,7 +176,7 @@ class CompressedTargetTest extends EngineScenario {
         assertThat(stored() - before).as("as it is").isGreaterThan(bytes() / 2);
         everythingReads();
         for (String key : put.keySet()) {
-            node.engine().recall(node.bucket().ref(), new ObjectKey(key), "test");
+            node.engine().requestedRecalls().recall(node.bucket().ref(), new ObjectKey(key), "test");
         }
         assertThat(node.settle(now())).isTrue();
         assertThat(targets()).containsExactly("here");
@@ -211,10 +211,10 @@ class CompressedTargetTest extends EngineScenario {
         node.delete("small-5");
         put.remove("small-5");
         node.clock().advance(TestNode.GARBAGE_GRACE.plus(TestNode.LONGEST_UPLOAD).plusHours(1));
-        node.engine().collect();
+        node.engine().collector().run();
         int packs = remoteKeys().size();
         node.clock().advance(TestNode.DEAD.plusDays(1));
-        node.engine().collect();
+        node.engine().collector().run();
         assertThat(remoteKeys()).as("the old one stays for backups").hasSize(packs + 1);
         everythingReads();
     }

@@ -98,19 +98,19 @@ class DuringMoveTest extends EngineScenario {
         String first = remoteKeys().getFirst();
 
         node.clock().advance(TestNode.LONGEST_UPLOAD.plusHours(2));
-        assertThat(node.engine().collect().deferred()).as("the note is due").isPositive();
+        assertThat(node.engine().collector().run().deferred()).as("the note is due").isPositive();
         assertThat(remoteKeys()).containsExactly(first);
         for (String key : SMALL) {
             assertThat(node.read(key)).isEqualTo(content(key));
         }
 
         faults.none();
-        node.engine().retryTarget("cold");
+        node.engine().targetChecks().retryTarget("cold");
         node.workUntil(monthAhead(), () -> !node.candidate("a").local());
         assertThat(node.settle(monthAhead())).isTrue();
         for (int day = 0; day < 2; day++) {
             node.clock().advance(TestNode.LONGEST_UPLOAD.plusHours(2));
-            node.engine().collect();
+            node.engine().collector().run();
         }
 
         assertThat(remoteKeys()).hasSize(1).doesNotContain(first);

@@ -86,7 +86,7 @@ class EncryptedTargetTest extends EngineScenario {
         assertThat(remoteKeys()).isEmpty();
         assertThat(node.cloud().uploads("", ListCursor.START, 10).uploads()).hasSize(1);
         node.clock().advance(TestNode.GARBAGE_GRACE.plus(TestNode.LONGEST_UPLOAD).plusHours(1));
-        node.engine().collect();
+        node.engine().collector().run();
         assertThat(node.cloud().uploads("", ListCursor.START, 10).uploads()).isEmpty();
     }
 
@@ -147,7 +147,7 @@ class EncryptedTargetTest extends EngineScenario {
         collectPastTheGrace();
 
         node.clock().advance(TestNode.DEAD);
-        node.engine().collect();
+        node.engine().collector().run();
         collectPastTheGrace();
 
         assertThat(remoteKeys()).hasSize(1).doesNotContain(former)
@@ -174,7 +174,7 @@ class EncryptedTargetTest extends EngineScenario {
         });
 
         node.clock().advance(TestNode.DEAD);
-        node.engine().collect();
+        node.engine().collector().run();
 
         assertThat(packOf("small-1")).doesNotEndWith(former);
         assertThat(asked).as("its table, then all of it").hasSize(2);
@@ -207,10 +207,10 @@ class EncryptedTargetTest extends EngineScenario {
         assertThat(damaged).hasSizeBetween(1, 4).doesNotContain("small-01");
         node.delete("small-01");
         node.clock().advance(TestNode.GARBAGE_GRACE.plusDays(1));
-        node.engine().collect();
+        node.engine().collector().run();
         node.clock().advance(TestNode.DEAD.plusDays(1));
 
-        node.engine().collect();
+        node.engine().collector().run();
 
         assertThat(remoteKeys()).as("the old one and a new one").hasSize(2).contains(former);
         for (String key : node.list()) {
@@ -226,7 +226,7 @@ class EncryptedTargetTest extends EngineScenario {
             node.delete(key);
         }
         node.clock().advance(TestNode.GARBAGE_GRACE.plusDays(2));
-        node.engine().collect();
+        node.engine().collector().run();
         assertThat(remoteKeys()).hasSize(1).doesNotContain(former);
     }
 
@@ -242,7 +242,7 @@ class EncryptedTargetTest extends EngineScenario {
         node.put("merger/small-1", text(10));
         node.put("merger/small-2", text(11));
         release();
-        node.engine().backUp("cold", _ -> {}).orElseThrow();
+        node.engine().backups().backUp("cold", _ -> {}).orElseThrow();
 
         List<String> told = List.of("merger", "plan-of-monday", "small-1", TestNode.BUCKET.value());
         int files = 0;
@@ -275,7 +275,7 @@ class EncryptedTargetTest extends EngineScenario {
         keys.destroyTheAccounts();
 
         for (String name : names) {
-            assertThat(node.engine().recall(node.bucket().ref(), new ObjectKey(name), "request"))
+            assertThat(node.engine().requestedRecalls().recall(node.bucket().ref(), new ObjectKey(name), "request"))
                     .isEqualTo(RecallRequests.Answer.PLANNED);
         }
 
@@ -299,7 +299,7 @@ class EncryptedTargetTest extends EngineScenario {
         release();
 
         node.empty(false);
-        for (int round = 0; node.engine().evacuate(); round++) {
+        for (int round = 0; node.engine().loop().evacuate(); round++) {
             assertThat(round).as("the rounds before the evacuation rests").isLessThan(3);
             assertThat(node.settle(now(), Duration.ofSeconds(20))).isTrue();
         }
@@ -334,7 +334,7 @@ class EncryptedTargetTest extends EngineScenario {
             return store.put(key, source, condition, journal);
         });
         node.workUntilAlarm(monthAhead(), "was destroyed");
-        assertThat(node.engine().awaitRunMoves("archive", monthAhead(), Duration.ofMillis(500))).isFalse();
+        assertThat(node.engine().loop().awaitRunMoves("archive", monthAhead(), Duration.ofMillis(500))).isFalse();
         assertThat(node.engine().alarms()).as("one for all")
                 .filteredOn(alarm -> !alarm.subject().equals("target cold")).singleElement()
                 .satisfies(alarm -> assertThat(alarm.message()).contains("was destroyed", "moved again"));

@@ -69,8 +69,8 @@ class EngineFaultsTest extends EngineScenario {
         });
         run(monthAhead(), RunRequest.Reach.EVERYTHING);
 
-        assertThat(node.engine().awaitRunMoves("archive", now(), Duration.ofMillis(50))).isFalse();
-        assertThat(node.engine().awaitRunMoves("another", now(), Duration.ofMinutes(1))).isTrue();
+        assertThat(node.engine().loop().awaitRunMoves("archive", now(), Duration.ofMillis(50))).isFalse();
+        assertThat(node.engine().loop().awaitRunMoves("another", now(), Duration.ofMinutes(1))).isTrue();
     }
 
     @Test
@@ -144,14 +144,14 @@ class EngineFaultsTest extends EngineScenario {
             throw new CloudException.OutcomeUnknown("no answer");
         });
         tier();
-        node.engine().collect();
+        node.engine().collector().run();
         assertThat(notes()).singleElement().isInstanceOfSatisfying(RemoteAttempt.class,
                 note -> assertThat(note.absentSince()).isPresent());
         late.getFirst().run();
         assertThat(remoteKeys()).hasSize(2);
         for (int i = 0; i < 2; i++) {
             node.clock().advance(TestNode.LONGEST_UPLOAD.plusHours(1));
-            node.engine().collect();
+            node.engine().collector().run();
         }
         assertThat(remoteKeys()).hasSize(1).allMatch(key -> key.endsWith("-2.pack"));
         assertThat(notes()).isEmpty();
@@ -161,7 +161,7 @@ class EngineFaultsTest extends EngineScenario {
     @Test
     void aHoldThatComesBeforeTheCommitStopsIt() throws Exception {
         node.put("held/k", OTHER);
-        node.engine()
+        node.engine().runs()
                 .run(new RunRequest(node.inForce(Policies.everything(1)), monthAhead(), RunRequest.Reach.EVERYTHING));
         node.inForce(Policies.archive(2));
         assertThat(node.settle(now())).isTrue();
@@ -256,9 +256,9 @@ class EngineFaultsTest extends EngineScenario {
         assertThat(node.settle(monthAhead())).isTrue();
         assertThat(location()).isInstanceOf(Location.Remote.class);
         node.clock().advance(TestNode.GARBAGE_GRACE.plus(TestNode.LONGEST_UPLOAD).plusHours(1));
-        node.engine().collect();
+        node.engine().collector().run();
         node.clock().advance(TestNode.LONGEST_UPLOAD.plusHours(1));
-        node.engine().collect();
+        node.engine().collector().run();
         assertThat(remoteKeys()).hasSize(1);
         assertThat(node.stat("k").attributes().metadata()).containsEntry("colour", "red");
         assertThat(node.read("k")).isEqualTo(BYTES);
@@ -317,12 +317,12 @@ class EngineFaultsTest extends EngineScenario {
             }
         }
         tier();
-        node.engine().checkTargets();
+        node.engine().targetChecks().checkTargets();
         assertThat(node.engine().alarms()).singleElement()
                 .satisfies(alarm -> assertThat(alarm.message()).contains("cannot be moved"));
         node.delete("k");
         node.cluster().store().deleteContainer(node.context(), TestNode.BUCKET);
-        node.engine().checkTargets();
+        node.engine().targetChecks().checkTargets();
         assertThat(node.engine().alarms()).isEmpty();
     }
 
@@ -358,7 +358,7 @@ class EngineFaultsTest extends EngineScenario {
     @Test
     void aRunAheadOfTheClockReleasesNothingOfAnotherPolicy() throws Exception {
         tier();
-        assertThat(node.engine().awaitRunMoves("other", monthAhead(), Duration.ofMinutes(1))).isTrue();
+        assertThat(node.engine().loop().awaitRunMoves("other", monthAhead(), Duration.ofMinutes(1))).isTrue();
         assertThat(location()).isInstanceOf(Location.Both.class);
         assertThat(node.settle(monthAhead())).isTrue();
         assertThat(location()).isInstanceOf(Location.Remote.class);
@@ -368,13 +368,13 @@ class EngineFaultsTest extends EngineScenario {
     void aRecallBringsTheBytesBackAndLeavesTheRemoteOnesAsGarbage() throws Exception {
         tier();
         assertThat(node.settle(monthAhead())).isTrue();
-        node.engine().recall(node.bucket().ref(), node.candidate("k").generation().key(), "test");
+        node.engine().requestedRecalls().recall(node.bucket().ref(), node.candidate("k").generation().key(), "test");
         assertThat(node.settle(now())).isTrue();
         assertThat(location()).isInstanceOf(Location.Local.class);
         assertThat(notes()).singleElement().isInstanceOf(RemoteBytes.class);
         assertThat(node.stat("k").storageClass()).isEqualTo("STANDARD");
         node.clock().advance(TestNode.GARBAGE_GRACE.plusHours(1));
-        node.engine().collect();
+        node.engine().collector().run();
         assertThat(remoteKeys()).isEmpty();
         assertThat(node.read("k")).isEqualTo(BYTES);
     }
@@ -388,7 +388,7 @@ class EngineFaultsTest extends EngineScenario {
         assertThat(node.settle(monthAhead())).isTrue();
         assertThat(location()).isInstanceOf(Location.Remote.class);
         assertThat(node.read("k")).isEqualTo(small);
-        node.engine().recall(node.bucket().ref(), node.candidate("k").generation().key(), "test");
+        node.engine().requestedRecalls().recall(node.bucket().ref(), node.candidate("k").generation().key(), "test");
         assertThat(node.settle(now())).isTrue();
         assertThat(location()).isInstanceOf(Location.Local.class);
         assertThat(node.read("k")).isEqualTo(small);
@@ -397,7 +397,7 @@ class EngineFaultsTest extends EngineScenario {
     @Test
     void aRecallBeforeTheReleaseTakesTheCommitBack() throws Exception {
         tier();
-        node.engine().recall(node.bucket().ref(), node.candidate("k").generation().key(), "test");
+        node.engine().requestedRecalls().recall(node.bucket().ref(), node.candidate("k").generation().key(), "test");
         assertThat(location()).isInstanceOf(Location.Local.class);
         assertThat(notes()).singleElement().isInstanceOf(RemoteBytes.class);
     }

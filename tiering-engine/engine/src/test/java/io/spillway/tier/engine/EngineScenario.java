@@ -83,7 +83,7 @@ abstract class EngineScenario {
     }
 
     RunReport run(Instant instant, RunRequest.Reach reach) throws ObjectStoreException {
-        return node.engine().run(new RunRequest(node.inForce(Policies.archive(1)), instant, reach));
+        return node.engine().runs().run(new RunRequest(node.inForce(Policies.archive(1)), instant, reach));
     }
 
     Location location() throws ObjectStoreException {
@@ -128,8 +128,8 @@ abstract class EngineScenario {
 
     void collectPastTheGrace() throws Exception {
         node.clock().advance(TestNode.GARBAGE_GRACE.plus(TestNode.LONGEST_UPLOAD).plusHours(1));
-        node.engine().collect();
+        node.engine().collector().run();
         node.clock().advance(TestNode.LONGEST_UPLOAD.plusHours(1));
-        node.engine().collect();
+        node.engine().collector().run();
     }
 }

@@ -45,7 +45,7 @@ class ExpiryTest extends EngineScenario {
     }
 
     private RunReport run(long number, String rules, Instant instant, Reach reach) throws Exception {
-        return node.engine().run(new RunRequest(node.inForce(version(number, rules)), instant, reach));
+        return node.engine().runs().run(new RunRequest(node.inForce(version(number, rules)), instant, reach));
     }
 
     private static PolicyVersion version(long number, String rules) {
@@ -115,7 +115,8 @@ class ExpiryTest extends EngineScenario {
         assertThat(node.stat("k")).isEqualTo(before);
         assertThat(node.read("k")).isEqualTo(BYTES);
         assertThat(expired()).isEmpty();
-        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).as("every row has its checksum")
+        assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete())
+                .as("every row has its checksum")
                 .isTrue();
         // The rule that took it still matches, and leaves it alone now.
         assertThat(expire("object.age > days(30)").rules().getFirst().planned()).isZero();

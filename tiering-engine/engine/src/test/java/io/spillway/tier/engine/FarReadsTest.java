@@ -254,7 +254,7 @@ class FarReadsTest extends FarTargetScenario {
             archiveSmall(40);
             breakBodies();
             for (int i = 0; i < 40; i++) {
-                node.engine().recall(node.bucket().ref(), new ObjectKey(key(i)), "job");
+                node.engine().requestedRecalls().recall(node.bucket().ref(), new ObjectKey(key(i)), "job");
             }
             node.workUntil(
                     () -> node.directory().transitions().openIntents(node.bucket().ref(), Optional.empty(), 1)
@@ -302,7 +302,7 @@ class FarReadsTest extends FarTargetScenario {
         }
         archive();
         for (int i = 0; i < 3; i++) {
-            node.engine().recall(node.bucket().ref(), new ObjectKey("z" + i), "job");
+            node.engine().requestedRecalls().recall(node.bucket().ref(), new ObjectKey("z" + i), "job");
         }
         node.workUntil(
                 () -> node.directory().transitions().openIntents(node.bucket().ref(), Optional.empty(), 1).isEmpty());

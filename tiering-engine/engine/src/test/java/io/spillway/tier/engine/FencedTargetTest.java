@@ -36,7 +36,7 @@ class FencedTargetTest extends EngineScenario {
         run(monthAhead(), RunRequest.Reach.EVERYTHING);
         TargetOwnership.of(node.cloud()).takeOver(owner);
         node.workUntilAlarm(now(), owner.toString());
-        assertThat(node.engine().awaitRunMoves("archive", now(), A_WHILE)).isFalse();
+        assertThat(node.engine().loop().awaitRunMoves("archive", now(), A_WHILE)).isFalse();
         assertThat(remoteKeys()).isEmpty();
         assertThat(location()).isInstanceOf(Location.Local.class);
         assertThat(node.candidate("k").intended()).isTrue();
@@ -48,7 +48,7 @@ class FencedTargetTest extends EngineScenario {
     void nothingIsReleasedIntoATargetThatWasTakenOver() throws Exception {
         tier();
         TargetOwnership.of(node.cloud()).takeOver(THEIRS);
-        assertThat(node.engine().awaitRunMoves("archive", monthAhead(), A_WHILE)).isFalse();
+        assertThat(node.engine().loop().awaitRunMoves("archive", monthAhead(), A_WHILE)).isFalse();
         assertThat(location()).isInstanceOf(Location.Both.class);
         assertThat(node.cloud().list(TestNode.CLUSTER + "/backups/", ListCursor.START, 10).items()).isEmpty();
     }
@@ -56,10 +56,10 @@ class FencedTargetTest extends EngineScenario {
     @Test
     void nothingIsRemovedFromATargetThatWasTakenOver() throws Exception {
         tier();
-        node.engine().recall(node.bucket().ref(), node.candidate("k").generation().key(), "test");
+        node.engine().requestedRecalls().recall(node.bucket().ref(), node.candidate("k").generation().key(), "test");
         TargetOwnership.of(node.cloud()).takeOver(THEIRS);
         node.clock().advance(TestNode.GARBAGE_GRACE.plusHours(1));
-        node.engine().collect();
+        node.engine().collector().run();
         assertThat(remoteKeys()).hasSize(1);
         assertThat(notes()).singleElement().isInstanceOfSatisfying(RemoteBytes.class, note -> assertThat(note.refusal())
                 .hasValueSatisfying(reason -> assertThat(reason).contains(THEIRS.toString())));
@@ -72,13 +72,13 @@ class FencedTargetTest extends EngineScenario {
         remove(TargetOwnership.MARKER);
         remove(new CloudKey(remoteKeys().getFirst()));
         node.workUntilAlarm(monthAhead(), TargetOwnership.MARKER.value());
-        assertThat(node.engine().awaitRunMoves("archive", monthAhead(), A_WHILE)).isFalse();
+        assertThat(node.engine().loop().awaitRunMoves("archive", monthAhead(), A_WHILE)).isFalse();
         assertThat(location()).isInstanceOf(Location.Both.class);
         assertThat(node.engine().alarms())
                 .anySatisfy(alarm -> assertThat(alarm.message()).contains(TargetOwnership.MARKER.value(), "gone"));
         node.delete("k");
         node.clock().advance(TestNode.GARBAGE_GRACE.plusHours(1));
-        node.engine().collect();
+        node.engine().collector().run();
         assertThat(notes()).singleElement().isInstanceOf(RemoteBytes.class);
     }
 

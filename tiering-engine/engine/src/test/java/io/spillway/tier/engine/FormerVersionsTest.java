@@ -114,7 +114,7 @@ class FormerVersionsTest extends EngineScenario {
         node.empty(false);
         do {
             assertThat(node.settle(now())).isTrue();
-        } while (node.engine().evacuate());
+        } while (node.engine().loop().evacuate());
         node.clock().advance(TestNode.RELEASE_GRACE.plusMinutes(1));
         assertThat(node.settle(monthAhead())).isTrue();
         collectPastTheGrace();

@@ -57,7 +57,7 @@ class HangingTargetTest extends EngineScenario {
         assertThat(hangs.await(1, TimeUnit.MINUTES)).isTrue();
 
         node.put("other", OTHER);
-        node.engine().run(new RunRequest(node.inForce(BOTH), monthAhead(), RunRequest.Reach.EVERYTHING));
+        node.engine().runs().run(new RunRequest(node.inForce(BOTH), monthAhead(), RunRequest.Reach.EVERYTHING));
         for (int i = 0; i < 1200 && !isIn("other", "deep"); i++) {
             TimeUnit.MILLISECONDS.sleep(100);
         }
@@ -73,7 +73,7 @@ class HangingTargetTest extends EngineScenario {
     @Test
     void deletedBytesLeaveATargetWhileAnotherHangs() throws Exception {
         node.put("other", OTHER);
-        node.engine().run(new RunRequest(node.inForce(BOTH), monthAhead(), RunRequest.Reach.EVERYTHING));
+        node.engine().runs().run(new RunRequest(node.inForce(BOTH), monthAhead(), RunRequest.Reach.EVERYTHING));
         assertThat(node.settle(monthAhead())).isTrue();
         assertThat(isIn("other", "deep")).isTrue();
         // What was deleted first is removed first.
@@ -93,7 +93,7 @@ class HangingTargetTest extends EngineScenario {
         });
         node.clock().advance(TestNode.GARBAGE_GRACE.plusHours(1));
 
-        node.engine().startGarbageCollection();
+        node.engine().collector().startCollection();
         assertThat(hangs.await(1, TimeUnit.MINUTES)).isTrue();
         for (int i = 0; i < 6000 && !remoteKeys().isEmpty(); i++) {
             TimeUnit.MILLISECONDS.sleep(10);

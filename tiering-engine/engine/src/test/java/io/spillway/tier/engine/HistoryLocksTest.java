@@ -111,9 +111,9 @@ class HistoryLocksTest extends EngineScenario {
     /** A round of protection that ends with its locks. */
     private void round(String key) throws Exception {
         node.put(key, bytes(1, 100));
-        node.engine().run(new RunRequest(node.inForce(LOCKING), now(), RunRequest.Reach.EVERYTHING));
+        node.engine().runs().run(new RunRequest(node.inForce(LOCKING), now(), RunRequest.Reach.EVERYTHING));
         assertThat(node.settle(now())).isTrue();
-        assertThat(node.engine().backUp("cold", _ -> {})).isPresent();
+        assertThat(node.engine().backups().backUp("cold", _ -> {})).isPresent();
         node.engine().locks().lockRound(node.bucket().ref());
     }
 
@@ -179,7 +179,7 @@ class HistoryLocksTest extends EngineScenario {
         assertThat(node.engine().alarms()).isEmpty();
 
         node.clock().advance(HISTORY);
-        node.engine().collect();
+        node.engine().collector().run();
         assertThat(remoteKeys()).isEmpty();
     }
 

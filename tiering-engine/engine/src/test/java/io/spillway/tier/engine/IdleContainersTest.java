@@ -34,13 +34,13 @@ class IdleContainersTest extends EngineScenario {
     }
 
     private void plan() throws Exception {
-        node.engine().run(new RunRequest(node.inForce(closed()), monthAhead(), RunRequest.Reach.EVERYTHING));
+        node.engine().runs().run(new RunRequest(node.inForce(closed()), monthAhead(), RunRequest.Reach.EVERYTHING));
     }
 
     /** Counts how often open work is read in one round. */
     private int readsInARound() throws Exception {
         int before = node.readsOfOpenWork();
-        node.engine().runPass();
+        node.engine().loop().runPass();
         return node.readsOfOpenWork() - before;
     }
 

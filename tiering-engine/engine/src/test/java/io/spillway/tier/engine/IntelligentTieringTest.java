@@ -56,7 +56,7 @@ class IntelligentTieringTest extends EngineScenario {
 
     @Test
     void aRecallWaitsForTheRestore() throws Exception {
-        node.engine().recall(node.bucket().ref(), new ObjectKey("k"), "test");
+        node.engine().requestedRecalls().recall(node.bucket().ref(), new ObjectKey("k"), "test");
         assertThat(node.settle(now())).isTrue();
         awaitRestore();
         assertThat(node.settle(now())).isTrue();
@@ -84,12 +84,12 @@ class IntelligentTieringTest extends EngineScenario {
 
     @Test
     void theEngineHasEndedCopiesRemovedEverySixHours() throws Exception {
-        node.engine().checkRestores();
+        node.engine().loop().checkRestores();
         node.clock().advance(Duration.ofHours(5));
-        node.engine().checkRestores();
+        node.engine().loop().checkRestores();
         assertThat(cloud.expiries()).isEqualTo(1);
         node.clock().advance(Duration.ofHours(1));
-        node.engine().checkRestores();
+        node.engine().loop().checkRestores();
         assertThat(cloud.expiries()).isEqualTo(2);
     }
 }

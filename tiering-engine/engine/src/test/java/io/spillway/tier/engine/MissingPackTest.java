@@ -32,11 +32,11 @@ class MissingPackTest extends EngineScenario {
         assertThatThrownBy(() -> node.read("b")).isInstanceOf(ObjectStoreException.Damaged.class);
 
         for (String key : keys) {
-            node.engine().checkTargets();
+            node.engine().targetChecks().checkTargets();
             assertThat(node.engine().alarms()).as("before %s is replaced", key).hasSize(1);
             node.put(key, new byte[10_000]);
         }
-        node.engine().checkTargets();
+        node.engine().targetChecks().checkTargets();
 
         assertThat(node.engine().alarms()).isEmpty();
     }

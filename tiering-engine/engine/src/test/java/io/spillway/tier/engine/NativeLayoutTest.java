@@ -114,7 +114,7 @@ class NativeLayoutTest extends EngineScenario {
     private void collectEverything() throws Exception {
         clock.advance(TestNode.GARBAGE_GRACE.plusHours(1));
         for (int i = 0; i < 3; i++) {
-            node.engine().collect();
+            node.engine().collector().run();
             clock.advance(TestNode.LONGEST_UPLOAD.plusHours(1));
         }
     }
@@ -275,7 +275,7 @@ class NativeLayoutTest extends EngineScenario {
             return store.stat(ref);
         });
         clock.advance(TestNode.GARBAGE_GRACE.plusHours(1));
-        node.engine().collect();
+        node.engine().collector().run();
         assertThat(natives()).isEmpty();
         assertThat(asked).hasValueLessThanOrEqualTo(versions);
     }
@@ -406,7 +406,7 @@ class NativeLayoutTest extends EngineScenario {
         node.empty(false);
         do {
             assertThat(node.settle(now())).isTrue();
-        } while (node.engine().evacuate());
+        } while (node.engine().loop().evacuate());
         clock.advance(TestNode.RELEASE_GRACE.plusMinutes(1));
         assertThat(node.settle(monthAhead())).isTrue();
         collectEverything();
@@ -498,7 +498,7 @@ class NativeLayoutTest extends EngineScenario {
 
     private void move(int version) throws Exception {
         String to = version == 1 ? "deep" : "cold";
-        node.engine().run(new RunRequest(
+        node.engine().runs().run(new RunRequest(
                 node.inForce(Policies.version(version, POLICY.formatted(to))), monthAhead(),
                 RunRequest.Reach.EVERYTHING));
         assertThat(node.settle(now())).isTrue();

@@ -36,7 +36,7 @@ class PackMergesTest extends EngineScenario {
     private void rounds(int from, int to) throws Exception {
         for (int round = from; round < to; round++) {
             node.put("round-" + round, content(round));
-            node.engine().run(new RunRequest(node.inForce(PROTECTING), now(), RunRequest.Reach.EVERYTHING));
+            node.engine().runs().run(new RunRequest(node.inForce(PROTECTING), now(), RunRequest.Reach.EVERYTHING));
             assertThat(node.settle(now())).isTrue();
         }
     }
@@ -79,7 +79,7 @@ class PackMergesTest extends EngineScenario {
 
         assertThat(livePacks()).isEqualTo(2);
         assertThat(packReads).hasValue(0);
-        node.engine().collect();
+        node.engine().collector().run();
         assertThat(remoteKeys()).as("older backups need the old packs").hasSize(ROUNDS + 2);
         collectPastTheGrace();
         assertThat(remoteKeys()).hasSize(2);

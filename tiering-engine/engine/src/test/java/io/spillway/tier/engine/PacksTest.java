@@ -229,13 +229,14 @@ class PacksTest extends EngineScenario {
         String former = remoteKeys().getFirst();
         node.delete("small-04");
         put.remove("small-04");
-        node.engine().recall(node.bucket().ref(), node.candidate("small-05").generation().key(), "test");
+        node.engine().requestedRecalls().recall(node.bucket().ref(), node.candidate("small-05").generation().key(),
+                "test");
         assertThat(node.settle(now())).isTrue();
         collectPastTheGrace();
         assertThat(remoteKeys()).containsExactly(former);
 
         node.clock().advance(TestNode.DEAD);
-        node.engine().collect();
+        node.engine().collector().run();
 
         assertThat(remoteKeys()).as("backups still point to the old one").hasSize(2).contains(former);
         everythingReads();
@@ -277,11 +278,11 @@ class PacksTest extends EngineScenario {
         node.clock().advance(Duration.ofDays(3));
         delete("small-09");
         node.clock().advance(TestNode.GARBAGE_GRACE.minusDays(2));
-        node.engine().collect();
+        node.engine().collector().run();
         assertThat(remoteKeys()).as("its objects still die").containsExactly(former);
 
         node.clock().advance(Duration.ofDays(3));
-        node.engine().collect();
+        node.engine().collector().run();
         assertThat(packOf(location("small-07"))).doesNotEndWith(former);
         collectPastTheGrace();
         assertThat(remoteKeys()).hasSize(1).doesNotContain(former);
@@ -301,16 +302,16 @@ class PacksTest extends EngineScenario {
             return store.open(ref, range);
         });
         node.clock().advance(TestNode.DEAD);
-        node.engine().collect();
+        node.engine().collector().run();
         assertThat(node.engine().alarms()).noneMatch(alarm -> alarm.message().contains("tier.erase-within"));
         node.clock().advance(Duration.ofHours(25));
-        node.engine().collect();
+        node.engine().collector().run();
         assertThat(node.engine().alarms()).anyMatch(alarm -> alarm.subject().endsWith(former)
                 && alarm.message().contains("tier.erase-within") && alarm.message().contains("the key may not read"));
 
         faults.none();
         node.clock().advance(Duration.ofHours(25));
-        node.engine().collect();
+        node.engine().collector().run();
         assertThat(node.engine().alarms()).isEmpty();
         collectPastTheGrace();
         assertThat(remoteKeys()).hasSize(1).doesNotContain(former);
@@ -370,12 +371,12 @@ class PacksTest extends EngineScenario {
                 put.remove("small");
                 collectPastTheGrace();
                 node.clock().advance(TestNode.DEAD);
-                node.engine().collect();
+                node.engine().collector().run();
             } else {
                 node.empty(false);
                 do {
                     assertThat(node.settle(now())).isTrue();
-                } while (node.engine().evacuate());
+                } while (node.engine().loop().evacuate());
                 node.clock().advance(TestNode.RELEASE_GRACE.plusMinutes(1));
                 assertThat(node.settle(monthAhead())).isTrue();
             }
@@ -416,10 +417,11 @@ class PacksTest extends EngineScenario {
         tier();
         assertThat(node.settle(monthAhead())).isTrue();
         String former = remoteKeys().getFirst();
-        node.engine().recall(node.bucket().ref(), node.candidate("small-00").generation().key(), "test");
+        node.engine().requestedRecalls().recall(node.bucket().ref(), node.candidate("small-00").generation().key(),
+                "test");
 
         node.clock().advance(TestNode.DEAD.plusDays(1));
-        node.engine().collect();
+        node.engine().collector().run();
         collectPastTheGrace();
 
         assertThat(remoteKeys()).hasSize(1).doesNotContain(former);
@@ -631,7 +633,7 @@ class PacksTest extends EngineScenario {
     void aHoldThatComesBeforeTheReleaseKeepsItsObjectsHereAndLetsTheOthersGo() throws Exception {
         putSmall();
         put("held/one", bytes(7, 9_000));
-        var _ = node.engine().run(new RunRequest(node.inForce(Policies.everything(1)), monthAhead(),
+        var _ = node.engine().runs().run(new RunRequest(node.inForce(Policies.everything(1)), monthAhead(),
                 RunRequest.Reach.EVERYTHING));
         assertThat(node.settle(now())).isTrue();
         assertThat(location("held/one")).isInstanceOf(Location.Both.class);
@@ -652,7 +654,8 @@ class PacksTest extends EngineScenario {
         tier();
         assertThat(node.settle(monthAhead())).isTrue();
 
-        node.engine().recall(node.bucket().ref(), node.candidate("small-07").generation().key(), "test");
+        node.engine().requestedRecalls().recall(node.bucket().ref(), node.candidate("small-07").generation().key(),
+                "test");
         assertThat(node.settle(now())).isTrue();
 
         assertThat(location("small-07")).isInstanceOf(Location.Local.class);
@@ -689,7 +692,7 @@ class PacksTest extends EngineScenario {
         try {
             run(monthAhead(), RunRequest.Reach.EVERYTHING);
             for (int i = 0; i < 120 && dead.get() == 0; i++) {
-                node.engine().awaitRunMoves("archive", monthAhead(), Duration.ofSeconds(2));
+                node.engine().loop().awaitRunMoves("archive", monthAhead(), Duration.ofSeconds(2));
             }
         } catch (Ended _) {
             // In the run itself.

@@ -60,7 +60,7 @@ class PairOfTargetsTest extends EngineScenario {
     }
 
     private void run(long number, String target) throws Exception {
-        node.engine()
+        node.engine().runs()
                 .run(new RunRequest(node.inForce(to(number, target)), monthAhead(), RunRequest.Reach.EVERYTHING));
     }
 
@@ -146,7 +146,8 @@ class PairOfTargetsTest extends EngineScenario {
             throw new CloudException.Unavailable("away", Duration.ofSeconds(1));
         });
         everythingReads();
-        assertThat(node.engine().recall(node.bucket().ref(), node.candidate("k").generation().key(), "r")).isNotNull();
+        assertThat(node.engine().requestedRecalls().recall(node.bucket().ref(), node.candidate("k").generation().key(),
+                "r")).isNotNull();
         assertThat(node.settle(now())).isTrue();
         broken.none();
         assertThat(node.read("k")).isEqualTo(BYTES);
@@ -252,7 +253,7 @@ class PairOfTargetsTest extends EngineScenario {
 
         node.deepFaults().none();
         node.clock().advance(Duration.ofMinutes(10));
-        node.engine().checkTargets();
+        node.engine().targetChecks().checkTargets();
         assertThat(alarms()).isEmpty();
         settle();
         assertThat(target()).contains(TestNode.PAIR);
@@ -303,7 +304,7 @@ class PairOfTargetsTest extends EngineScenario {
             node.delete(key);
         }
         node.clock().advance(TestNode.GARBAGE_GRACE.plus(TestNode.LONGEST_UPLOAD).plusHours(1));
-        node.engine().collect();
+        node.engine().collector().run();
         assertThat(keys(node.cloud(), ".pack")).isEmpty();
         assertThat(keys(node.deep(), ".pack")).isEmpty();
     }
@@ -367,9 +368,9 @@ class PairOfTargetsTest extends EngineScenario {
             put.remove("small-" + i);
         }
         node.clock().advance(TestNode.DEAD.plusDays(1));
-        node.engine().collect();
+        node.engine().collector().run();
         node.clock().advance(TestNode.DEAD.plusDays(1));
-        node.engine().collect();
+        node.engine().collector().run();
         collectPastTheGrace();
         assertThat(keys(node.cloud(), ".pack")).hasSize(2).isEqualTo(keys(node.deep(), ".pack")).isNotEqualTo(former);
         everythingReads();
@@ -378,7 +379,7 @@ class PairOfTargetsTest extends EngineScenario {
     private void evacuate() throws Exception {
         do {
             assertThat(node.settle(now())).isTrue();
-        } while (node.engine().evacuate());
+        } while (node.engine().loop().evacuate());
     }
 
     /** Cold is emptied into a third target: deep keeps its copies, and the pointers name deep and the third one. */
@@ -421,7 +422,7 @@ class PairOfTargetsTest extends EngineScenario {
         Files.delete(folder.resolve("emptied"));
 
         node.clock().advance(TestNode.DEAD.plusDays(1));
-        node.engine().collect();
+        node.engine().collector().run();
         everythingReads();
         for (String key : put.keySet()) {
             node.delete(key);
@@ -458,7 +459,7 @@ class PairOfTargetsTest extends EngineScenario {
         node.farFaults().onPut((_, _, _, _, _) -> {
             throw new CloudException.Unavailable("away", Duration.ofSeconds(1));
         });
-        assertThat(node.engine().evacuate()).isFalse();
+        assertThat(node.engine().loop().evacuate()).isFalse();
         assertThat(target()).contains(TestNode.PAIR);
         assertThat(notes()).as("of what may have come to stand there").hasSize(2);
         node.farFaults().none();
@@ -501,7 +502,7 @@ class PairOfTargetsTest extends EngineScenario {
             throw new CloudException.Unavailable("away", Duration.ofSeconds(1));
         });
         node.emptyInto("far");
-        assertThat(node.engine().evacuate()).isFalse();
+        assertThat(node.engine().loop().evacuate()).isFalse();
         assertThat(target()).as("the good copy cannot be read now").contains(TestNode.PAIR);
 
         faults.none();
@@ -603,7 +604,7 @@ class PairOfTargetsTest extends EngineScenario {
         assertThat(target()).contains(TestNode.PAIR);
         everythingReads();
         node.clock().advance(TestNode.GARBAGE_GRACE.plus(TestNode.LONGEST_UPLOAD).plusHours(1));
-        node.engine().collect();
+        node.engine().collector().run();
         assertThat(keys(node.cloud(), ".pack")).hasSameSizeAs(keys(node.deep(), ".pack"));
         everythingReads();
     }
@@ -625,7 +626,8 @@ class PairOfTargetsTest extends EngineScenario {
         });
         node.emptyInto("far");
 
-        assertThat(node.engine().evacuate()).as("the pass that finds the empty copy plans its replacement").isTrue();
+        assertThat(node.engine().loop().evacuate()).as("the pass that finds the empty copy plans its replacement")
+                .isTrue();
         assertThat(target()).contains(TestNode.PAIR);
         node.clock().advance(Duration.ofMinutes(10));
         node.workUntil(() -> target().equals(Optional.of(TestNode.OTHER_PAIR)));

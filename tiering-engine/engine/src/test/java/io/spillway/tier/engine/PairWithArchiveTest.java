@@ -59,7 +59,7 @@ class PairWithArchiveTest extends EngineScenario {
     }
 
     private void run(long number, String target) throws Exception {
-        node.engine().run(new RunRequest(node.inForce(Policies.version(number, """
+        node.engine().runs().run(new RunRequest(node.inForce(Policies.version(number, """
                 apiVersion: spillway/v1
                 policy: archive
                 applies: { account: default, containers: ["raw-*"] }
@@ -139,14 +139,14 @@ class PairWithArchiveTest extends EngineScenario {
     @Test
     void aRecallRestoresWhatIsLeft() throws Exception {
         for (String key : List.of("k", "small-0")) {
-            node.engine().recall(node.bucket().ref(), new ObjectKey(key), "test");
+            node.engine().requestedRecalls().recall(node.bucket().ref(), new ObjectKey(key), "test");
             assertThat(node.settle(now())).isTrue();
             assertThat(location(key)).isInstanceOf(Location.Local.class);
         }
         assertThat(cloud.requests()).as("both were read at once").isEmpty();
         lose();
-        node.engine().recall(node.bucket().ref(), new ObjectKey("small-1"), "test");
-        node.engine().recall(node.bucket().ref(), new ObjectKey("small-2"), "test");
+        node.engine().requestedRecalls().recall(node.bucket().ref(), new ObjectKey("small-1"), "test");
+        node.engine().requestedRecalls().recall(node.bucket().ref(), new ObjectKey("small-2"), "test");
         assertThat(node.settle(now())).as("it takes hours, for which nobody waits").isTrue();
         assertThat(location("small-1")).isInstanceOf(Location.Remote.class);
         pass(TAKES.plusMinutes(1));

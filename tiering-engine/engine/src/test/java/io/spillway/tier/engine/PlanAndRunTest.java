@@ -74,7 +74,7 @@ class PlanAndRunTest extends EngineScenario {
     }
 
     private RunReport run(PolicyVersion version) throws Exception {
-        return node.engine().run(new RunRequest(node.inForce(version), now(), Reach.CHANGED));
+        return node.engine().runs().run(new RunRequest(node.inForce(version), now(), Reach.CHANGED));
     }
 
     private void putTenMore() throws Exception {

@@ -21,7 +21,7 @@ class RecallStayTest extends EngineScenario {
         assertThat(location()).isInstanceOf(Location.Both.class);
         Instant until = now().plus(Duration.ofDays(30));
         stay(until);
-        node.engine().recall(node.bucket().ref(), node.candidate("k").generation().key(), "test");
+        node.engine().requestedRecalls().recall(node.bucket().ref(), node.candidate("k").generation().key(), "test");
         assertThat(location()).isInstanceOf(Location.Local.class);
 
         assertThat(run(now(), RunRequest.Reach.EVERYTHING).rules().get(1).due()).isZero();

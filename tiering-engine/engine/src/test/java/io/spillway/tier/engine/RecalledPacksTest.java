@@ -33,7 +33,8 @@ class RecalledPacksTest extends EngineScenario {
 
     private void recallAll() throws Exception {
         for (int i = 0; i < SMALL; i++) {
-            node.engine().recall(node.bucket().ref(), node.candidate(key(i)).generation().key(), "job-" + i / 10);
+            node.engine().requestedRecalls().recall(node.bucket().ref(), node.candidate(key(i)).generation().key(),
+                    "job-" + i / 10);
         }
         // They are one drive. Where that takes 10 seconds, as on a busy machine, settle no longer waits for it.
         node.workUntil(this::allAreHere);

@@ -51,16 +51,16 @@ class ReleaseBackupsTest extends EngineScenario {
             node.put("many/" + i, bytes(i, 10));
         }
         run(monthAhead(), RunRequest.Reach.EVERYTHING);
-        assertThat(node.engine().awaitRunMoves("archive", now(), Duration.ofMinutes(5))).isTrue();
+        assertThat(node.engine().loop().awaitRunMoves("archive", now(), Duration.ofMinutes(5))).isTrue();
         assertThat(sent).hasValue(0);
-        assertThat(node.engine().awaitRunMoves("archive", monthAhead(), Duration.ofMinutes(5))).isTrue();
+        assertThat(node.engine().loop().awaitRunMoves("archive", monthAhead(), Duration.ofMinutes(5))).isTrue();
         assertThat(sent).hasValue(1);
     }
 
     /** Of a bucket with gigabytes of metadata, each few objects once sent all of it. */
     @Test
     void aLargeBackupIsSentOnlyForAsManyBytesOrAfterADay() throws Exception {
-        node.engine().backUp("cold", _ -> {});
+        node.engine().backups().backUp("cold", _ -> {});
         pretendThatTheBackupHas(17 << 20);
         sent.set(0);
         tier();
@@ -83,13 +83,13 @@ class ReleaseBackupsTest extends EngineScenario {
 
     @Test
     void anOperatorWhoWaitsForARunGetsALargeBackupAtOnce() throws Exception {
-        node.engine().backUp("cold", _ -> {});
+        node.engine().backups().backUp("cold", _ -> {});
         pretendThatTheBackupHas(17 << 20);
         tier();
         assertThat(node.settle(monthAhead())).isTrue();
         assertThat(node.candidate("k").local()).isTrue();
 
-        node.engine().expediteReleases();
+        node.engine().loop().expediteReleases();
 
         assertThat(node.settle(monthAhead())).isTrue();
         assertThat(node.candidate("k").local()).isFalse();
@@ -110,7 +110,7 @@ class ReleaseBackupsTest extends EngineScenario {
     void aReleaseWaitsWithAnAlarmWhileThereIsNoRoomForItsBackup() throws Exception {
         node.put("k", bytes(1, 300_000));
         run(monthAhead(), RunRequest.Reach.EVERYTHING);
-        assertThat(node.engine().awaitRunMoves("archive", now(), Duration.ofMinutes(1))).isTrue();
+        assertThat(node.engine().loop().awaitRunMoves("archive", now(), Duration.ofMinutes(1))).isTrue();
         node.withoutRoomForCopies(true);
         node.workUntil(monthAhead(), () -> !node.engine().alarms().isEmpty());
         assertThat(node.engine().alarms()).singleElement().satisfies(alarm -> {
@@ -120,7 +120,7 @@ class ReleaseBackupsTest extends EngineScenario {
         assertThat(node.candidate("k").local()).isTrue();
 
         node.withoutRoomForCopies(false);
-        assertThat(node.engine().awaitRunMoves("archive", monthAhead(), Duration.ofMinutes(1))).isTrue();
+        assertThat(node.engine().loop().awaitRunMoves("archive", monthAhead(), Duration.ofMinutes(1))).isTrue();
         assertThat(node.engine().alarms()).isEmpty();
         assertThat(node.candidate("k").local()).isFalse();
     }
@@ -128,23 +128,23 @@ class ReleaseBackupsTest extends EngineScenario {
     @Test
     void aBucketThatCannotBeCopiedIsOneAlarmUntilItCan() throws Exception {
         node.withoutRoomForCopies(true);
-        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isFalse();
+        assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isFalse();
         assertThat(node.engine().alarms()).singleElement().satisfies(alarm -> {
             assertThat(alarm.subject()).isEqualTo("backups in target cold");
             assertThat(alarm.message()).contains("bucket " + TestNode.BUCKET + " could not be copied: it needs 5");
         });
 
         node.withoutRoomForCopies(false);
-        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+        assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         assertThat(node.engine().alarms()).isEmpty();
     }
 
     @Test
     void aBucketWhoseOwnTagsChangedIsBackedUpAgain() throws Exception {
-        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().sent()).isOne();
-        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().sent()).isZero();
+        assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().sent()).isOne();
+        assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().sent()).isZero();
         node.cluster().store().tagContainer(node.context(), TestNode.BUCKET, new Tags(Map.of("owner", "research")));
-        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().sent()).isOne();
+        assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().sent()).isOne();
     }
 
     @Test
@@ -152,7 +152,7 @@ class ReleaseBackupsTest extends EngineScenario {
         for (int day = 0; day < 9; day++) {
             for (int i = 0; i < 2; i++) {
                 node.put("k", bytes(day, 10 + i));
-                assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+                assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
             }
             node.clock().advance(Duration.ofDays(1));
         }

@@ -46,7 +46,7 @@ class RemoteGarbageTest extends EngineScenario {
         node.delete("k");
         node.clock().advance(TestNode.GARBAGE_GRACE.plusHours(1));
         node.damage(node.bucket().ref());
-        assertThat(node.engine().collect().settled()).isZero();
+        assertThat(node.engine().collector().run().settled()).isZero();
         assertThat(remoteKeys()).hasSize(1);
     }
 
@@ -112,7 +112,7 @@ class RemoteGarbageTest extends EngineScenario {
         node.delete("k");
         assertThat(node.settle(monthAhead())).isTrue();
         assertThat(notes()).singleElement().isInstanceOf(RemoteBytes.class);
-        node.engine().collect();
+        node.engine().collector().run();
         assertThat(remoteKeys()).as("not before the grace is over").hasSize(1);
         collectOncePastTheGrace();
         assertThat(remoteKeys()).isEmpty();
@@ -131,7 +131,7 @@ class RemoteGarbageTest extends EngineScenario {
         faults.onStat((_, _) -> {
             throw fault;
         });
-        assertThat(node.engine().awaitRunMoves("archive", monthAhead(), A_WHILE)).isFalse();
+        assertThat(node.engine().loop().awaitRunMoves("archive", monthAhead(), A_WHILE)).isFalse();
         assertThat(location()).isInstanceOf(Location.Both.class);
         assertThat(notes()).isEmpty();
         faults.none();
@@ -144,7 +144,7 @@ class RemoteGarbageTest extends EngineScenario {
     @Test
     void anotherObjectUnderANotedKeyIsLeftAloneAndTheRefusalIsListed() throws Exception {
         tier();
-        node.engine().recall(node.bucket().ref(), node.candidate("k").generation().key(), "test");
+        node.engine().requestedRecalls().recall(node.bucket().ref(), node.candidate("k").generation().key(), "test");
         CloudKey key = new CloudKey(remoteKeys().getFirst());
         node.cloud().put(key, new BytesSource(OTHER), PutCondition.ALWAYS, new InMemoryUploadJournal());
         collectOncePastTheGrace();
@@ -155,13 +155,13 @@ class RemoteGarbageTest extends EngineScenario {
     @Test
     void aRefusedRemovalKeepsItsNoteWithTheReasonAndIsTriedAgain() throws Exception {
         tier();
-        node.engine().recall(node.bucket().ref(), node.candidate("k").generation().key(), "test");
+        node.engine().requestedRecalls().recall(node.bucket().ref(), node.candidate("k").generation().key(), "test");
         faults.onDelete((_, refs) -> List.of(new Removal.Failed(refs.getFirst(),
                 new CloudException.AccessDenied("the object is locked until 2031"))));
         collectOncePastTheGrace();
         for (int i = 0; i < 20; i++) {
             node.clock().advance(Duration.ofHours(2));
-            node.engine().collect();
+            node.engine().collector().run();
         }
         assertThat(remoteKeys()).hasSize(1);
         refusalContains("locked until 2031");
@@ -171,7 +171,7 @@ class RemoteGarbageTest extends EngineScenario {
         });
         faults.none();
         node.clock().advance(Duration.ofHours(2));
-        node.engine().collect();
+        node.engine().collector().run();
         assertThat(remoteKeys()).isEmpty();
         assertThat(notes()).isEmpty();
     }
@@ -189,7 +189,7 @@ class RemoteGarbageTest extends EngineScenario {
         leaveUpload(folderOfIt + new BackupName(2, 2, 2));
         node.delete("k");
         node.cluster().store().deleteContainer(node.context(), TestNode.BUCKET);
-        node.engine().collect();
+        node.engine().collector().run();
         assertThat(backups()).as("not before the grace is over").hasSize(3);
 
         collectOncePastTheGrace();
@@ -208,7 +208,7 @@ class RemoteGarbageTest extends EngineScenario {
         node.close();
         node = TestNode.open(folder, setup());
         node.put("other", OTHER);
-        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().sent()).isOne();
+        assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().sent()).isOne();
         assertThat(uploads()).isEmpty();
     }
 
@@ -272,7 +272,7 @@ class RemoteGarbageTest extends EngineScenario {
         faults.onStat((store, ref) -> ref.key().value().endsWith(".pack") ? lying(store.stat(ref)) : store.stat(ref));
 
         node.workUntilAlarm(monthAhead(), "both are kept");
-        assertThat(node.engine().awaitRunMoves("archive", monthAhead(), A_WHILE)).isFalse();
+        assertThat(node.engine().loop().awaitRunMoves("archive", monthAhead(), A_WHILE)).isFalse();
 
         assertThat(location()).as("nothing is pointed away from either copy").isInstanceOf(Location.Both.class);
         assertThat(notes()).isEmpty();
@@ -288,13 +288,15 @@ class RemoteGarbageTest extends EngineScenario {
         tier();
         damageLocalChunks();
 
-        assertThat(node.engine().recall(node.bucket().ref(), node.candidate("k").generation().key(), "test"))
+        assertThat(node.engine().requestedRecalls().recall(node.bucket().ref(), node.candidate("k").generation().key(),
+                "test"))
                 .isEqualTo(RecallRequests.Answer.BUSY);
 
         assertThat(location()).isInstanceOf(Location.Both.class);
         assertThat(notes()).isEmpty();
         assertThat(node.settle(monthAhead())).isTrue();
-        assertThat(node.engine().recall(node.bucket().ref(), node.candidate("k").generation().key(), "test"))
+        assertThat(node.engine().requestedRecalls().recall(node.bucket().ref(), node.candidate("k").generation().key(),
+                "test"))
                 .isEqualTo(RecallRequests.Answer.PLANNED);
         assertThat(node.settle(now())).isTrue();
         assertThat(location()).isInstanceOf(Location.Local.class);
@@ -308,6 +310,6 @@ class RemoteGarbageTest extends EngineScenario {
 
     private void collectOncePastTheGrace() throws Exception {
         node.clock().advance(TestNode.GARBAGE_GRACE.plusHours(1));
-        node.engine().collect();
+        node.engine().collector().run();
     }
 }

@@ -45,7 +45,7 @@ class RenameTest extends EngineScenario {
     }
 
     private void recall(String key) throws Exception {
-        var _ = node.engine().recall(node.bucket().ref(), new ObjectKey(key), "test");
+        var _ = node.engine().requestedRecalls().recall(node.bucket().ref(), new ObjectKey(key), "test");
         assertThat(node.settle(now())).isTrue();
     }
 

@@ -250,7 +250,7 @@ class TargetAuditTest extends EngineScenario {
         });
         run(monthAhead(), RunRequest.Reach.EVERYTHING);
         for (int i = 0; i < 120 && known.isEmpty(); i++) {
-            assertThat(node.engine().awaitRunMoves("archive", now(), Duration.ofSeconds(2))).isFalse();
+            assertThat(node.engine().loop().awaitRunMoves("archive", now(), Duration.ofSeconds(2))).isFalse();
         }
         CloudKey unknown = new CloudKey(known.getFirst().value().replace("-1.pack", "-9.pack"));
         assertThatExceptionOfType(IOException.class).isThrownBy(() -> node.cloud().put(unknown,
@@ -258,11 +258,11 @@ class TargetAuditTest extends EngineScenario {
                 new UploadJournal.InMemoryUploadJournal()));
         assertThat(uploads()).containsExactlyInAnyOrder(known.getFirst(), unknown);
         // The failed moves may have paused the target, and nobody audits a paused one.
-        node.engine().checkTargets();
+        node.engine().targetChecks().checkTargets();
         assertThat(audit().over()).isTrue();
         assertThat(uploads()).as("it may be on its way").hasSize(2);
         node.clock().advance(TestNode.LONGEST_UPLOAD.plusHours(1));
-        node.engine().checkTargets();
+        node.engine().targetChecks().checkTargets();
 
         assertThat(audit().over()).isTrue();
 

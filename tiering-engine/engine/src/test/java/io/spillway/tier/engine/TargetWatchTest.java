@@ -47,13 +47,13 @@ class TargetWatchTest extends EngineScenario {
         Path elsewhere = Files.move(target, folder.resolve("elsewhere"));
         Files.createDirectory(target);
 
-        node.engine().checkTargets();
+        node.engine().targetChecks().checkTargets();
 
         assertThat(node.engine().alarms()).singleElement().extracting(Alarm::subject).isEqualTo("target cold");
         Files.delete(target);
         Files.move(elsewhere, target);
         node.clock().advance(Duration.ofMinutes(6));
-        node.engine().checkTargets();
+        node.engine().targetChecks().checkTargets();
         assertThat(node.engine().alarms()).isEmpty();
     }
 
@@ -64,15 +64,15 @@ class TargetWatchTest extends EngineScenario {
         Files.delete(pack);
         readFails();
 
-        node.engine().checkTargets();
+        node.engine().targetChecks().checkTargets();
 
         assertThat(node.engine().alarms()).singleElement()
                 .satisfies(alarm -> assertThat(alarm.message()).contains("raw-2026/k"));
         assertThat(location()).as("the pointer stays").isInstanceOf(Location.Remote.class);
-        node.engine().checkTargets();
+        node.engine().targetChecks().checkTargets();
         assertThat(node.engine().alarms()).hasSize(1);
         Files.write(pack, bytes);
-        node.engine().checkTargets();
+        node.engine().targetChecks().checkTargets();
         assertThat(node.engine().alarms()).isEmpty();
         assertThat(node.read("k")).isEqualTo(BYTES);
     }
@@ -82,7 +82,7 @@ class TargetWatchTest extends EngineScenario {
         Files.delete(pack());
         readFails();
         node.damage(node.bucket().ref());
-        node.engine().checkTargets();
+        node.engine().targetChecks().checkTargets();
         assertThat(node.engine().alarms()).singleElement()
                 .satisfies(alarm -> assertThat(alarm.message()).contains("reads of an object fail"));
     }
@@ -92,10 +92,10 @@ class TargetWatchTest extends EngineScenario {
         CloudKey key = new CloudKey(remoteKeys().getFirst());
         node.cloud().delete(java.util.List.of(node.cloud().stat(CloudRef.newest(key)).ref()));
         readFails();
-        node.engine().checkTargets();
+        node.engine().targetChecks().checkTargets();
         assertThat(node.engine().alarms()).hasSize(1);
         node.delete("k");
-        node.engine().checkTargets();
+        node.engine().targetChecks().checkTargets();
         assertThat(node.engine().alarms()).isEmpty();
     }
 
@@ -181,8 +181,8 @@ class TargetWatchTest extends EngineScenario {
             FarTargetScenario.await(timedOut);
             throw new CloudException.Unavailable("no answer", Duration.ofSeconds(1));
         });
-        node.engine().recall(node.bucket().ref(), new ObjectKey("k"), "r");
-        assertThat(node.engine().awaitRunMoves("other", now(), Duration.ofMillis(50))).as("it may be a moment")
+        node.engine().requestedRecalls().recall(node.bucket().ref(), new ObjectKey("k"), "r");
+        assertThat(node.engine().loop().awaitRunMoves("other", now(), Duration.ofMillis(50))).as("it may be a moment")
                 .isFalse();
         timedOut.countDown();
         // Not earlier: any background call that meets the empty folder pauses the target at once.
@@ -190,9 +190,9 @@ class TargetWatchTest extends EngineScenario {
         Path elsewhere = Files.move(target, folder.resolve("elsewhere"));
         Files.createDirectory(target);
 
-        node.engine().checkTargets();
+        node.engine().targetChecks().checkTargets();
 
-        assertThat(node.engine().awaitRunMoves("other", now(), Duration.ofMinutes(1))).isTrue();
+        assertThat(node.engine().loop().awaitRunMoves("other", now(), Duration.ofMinutes(1))).isTrue();
         Files.delete(target);
         Files.move(elsewhere, target);
         faults.none();

@@ -186,7 +186,7 @@ class UploadFaultsTest extends EngineScenario {
             return store.put(key, source, condition, journal);
         });
         run(monthAhead(), RunRequest.Reach.EVERYTHING);
-        assertThat(node.engine().awaitRunMoves("archive", now(), Duration.ofMillis(500))).isFalse();
+        assertThat(node.engine().loop().awaitRunMoves("archive", now(), Duration.ofMillis(500))).isFalse();
         await(begun);
         node.put("other", OTHER);
         assertThat(node.read("other")).isEqualTo(OTHER);

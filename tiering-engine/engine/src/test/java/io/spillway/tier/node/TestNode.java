@@ -581,7 +581,7 @@ public final class TestNode implements AutoCloseable {
     }
 
     public boolean settle(Instant instant, Duration limit) throws ObjectStoreException, InterruptedException {
-        return engine.awaitRunMoves("archive", instant, limit);
+        return engine.loop().awaitRunMoves("archive", instant, limit);
     }
 
     /** What a test waits for. */
@@ -624,7 +624,7 @@ public final class TestNode implements AutoCloseable {
 
     @Override
     public void close() {
-        engine.close();
+        engine.loop().close();
         cluster.close();
         cloud.close();
         deep.close();

@@ -213,7 +213,8 @@ class PlanBillAndRunTest {
         return new BillingTerms(now, prices.targets(), Map.of(), Optional.empty(), prices.alternatives(), 0,
                 prices.growth(),
                 Optional.of(until), prices.layout(), 0)
-                .withConditions(new Conditions(Optional.of(node.engine().previewUnderPressure(policy, now, _ -> {})),
+                .withConditions(new Conditions(
+                        Optional.of(node.engine().runs().previewUnderPressure(policy, now, _ -> {})),
                         node.engine().spending().spent(policy.policy(), now), Conditions.IDEAL.links(),
                         Optional.of(new Conditions.Upkeep(TestNode.RELEASE_GRACE, Expiry.UNDELETE_PERIOD,
                                 TestNode.GARBAGE_GRACE,
@@ -235,10 +236,10 @@ class PlanBillAndRunTest {
             }
             node.room(POOL, POOL);
             if (day > 0 && day % BACKUP_DAYS == 0) {
-                policy.targets().forEach(target -> node.engine().backUp(target, _ -> {}));
+                policy.targets().forEach(target -> node.engine().backups().backUp(target, _ -> {}));
             }
-            node.engine().checkTargets();
-            node.engine().checkBackups();
+            node.engine().targetChecks().checkTargets();
+            node.engine().backups().checkBackups();
             node.engine().auditor().runDueAudits();
             Instant opens = morning.plusSeconds(
                     Duration.between(morning, policy.window().nextOpenTime(morning)).toSeconds() % DAY.toSeconds());
@@ -266,7 +267,7 @@ class PlanBillAndRunTest {
         for (int round = 0; round < 2; round++) {
             clock.advance(STEP);
             assertThat(node.settle(clock.instant())).isTrue();
-            node.engine().collect();
+            node.engine().collector().run();
             node.engine().protector().runRoundsNow();
         }
     }
@@ -290,7 +291,7 @@ class PlanBillAndRunTest {
         PolicyPlan.PlanResult found = plan.evaluate(_ -> {}, () -> true);
         List<String> named = dueNow(plan);
         Map<String, Candidate> before = objects();
-        var report = node.engine().run(new RunRequest(version, now, RunRequest.Reach.CHANGED));
+        var report = node.engine().runs().run(new RunRequest(version, now, RunRequest.Reach.CHANGED));
         List<ContainerName> braked = new ArrayList<>();
         for (ContainerEntry bucket : node.directory().candidates().containers(Optional.empty(), 10)) {
             node.directory().expiry().listExpired(bucket.ref(), "", Optional.empty(), 500).stream()

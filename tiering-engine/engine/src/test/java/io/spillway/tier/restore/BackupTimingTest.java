@@ -50,7 +50,7 @@ class BackupTimingTest extends ProtectedScenario {
         });
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
             try {
-                var _ = threads.submit(() -> node.engine().backUp("cold", _ -> {}));
+                var _ = threads.submit(() -> node.engine().backups().backUp("cold", _ -> {}));
                 uploading.get(30, TimeUnit.SECONDS);
                 node.put("k", bytes(1, SMALL));
                 threads.submit(() -> {
@@ -93,7 +93,7 @@ class BackupTimingTest extends ProtectedScenario {
         if (writes) {
             node.put("k", bytes(1, SMALL));
         }
-        var _ = node.engine().backUp("cold", _ -> {});
+        var _ = node.engine().backups().backUp("cold", _ -> {});
 
         assertThat(restore().asOf()).isBetween(corrected, now());
     }

@@ -45,7 +45,7 @@ class BatchRecallTest extends RestoreScenario {
         tier(node);
         assertThat(node.settle(monthAhead())).isTrue();
         for (int i = 0; i < OBJECTS; i++) {
-            assertThat(node.engine().recall(node.bucket().ref(), new ObjectKey("k" + i), "test"))
+            assertThat(node.engine().requestedRecalls().recall(node.bucket().ref(), new ObjectKey("k" + i), "test"))
                     .isEqualTo(RecallRequests.Answer.PLANNED);
         }
         steps.clear();
@@ -147,14 +147,14 @@ class BatchRecallTest extends RestoreScenario {
     @Test
     void aRestoreWithinTheGarbageGraceReadsThePackAgain() throws Exception {
         finishRecalls();
-        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+        assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         node.close();
 
         assertThat(LostNode.of(folder, clock).restore().rebuilt().totals().lost()).isZero();
 
         node = open();
         clock.advance(TestNode.GARBAGE_GRACE.plusDays(2));
-        node.engine().collect();
+        node.engine().collector().run();
         assertReadableFrom(0, Location.class);
     }
 }

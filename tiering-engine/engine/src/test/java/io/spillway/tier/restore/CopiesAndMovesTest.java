@@ -43,7 +43,7 @@ class CopiesAndMovesTest extends ProtectedScenario {
     private RunReport runDuringCopy(PolicyVersion policy, BooleanSupplier whileItWaits) throws Exception {
         beginCopy();
         var asked = new AtomicInteger();
-        return node.engine().run(new RunRequest(policy, now(), RunRequest.Reach.CHANGED), new RunControl() {
+        return node.engine().runs().run(new RunRequest(policy, now(), RunRequest.Reach.CHANGED), new RunControl() {
             @Override
             public boolean shouldContinue() {
                 return asked.incrementAndGet() <= QUESTIONS_BEFORE_PLANNING || whileItWaits.getAsBoolean();
@@ -56,7 +56,7 @@ class CopiesAndMovesTest extends ProtectedScenario {
         RunReport report = runDuringCopy(protect(BOTH, ALL), () -> assertDoesNotThrow(() -> node.settle(now())));
         round();
 
-        assertThat(node.engine().awaitRunMoves("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
+        assertThat(node.engine().loop().awaitRunMoves("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
         assertThat(node.candidate("k").local()).isFalse();
         assertThat(report.problems()).isEmpty();
         assertThat(files("target", ".pack.object")).hasSize(1);
@@ -74,7 +74,7 @@ class CopiesAndMovesTest extends ProtectedScenario {
         beginCopy();
         Intent.Generation k = node.candidate("k").generation();
 
-        node.engine().move(node.bucket(), k.key(), k.version(), "cold");
+        node.engine().requestedMoves().plan(node.bucket(), k.key(), k.version(), "cold");
 
         assertThat(node.settle(now())).isTrue();
         assertThat(node.candidate("k").tieredTo()).contains("cold");
@@ -98,7 +98,7 @@ class CopiesAndMovesTest extends ProtectedScenario {
         protect(BOTH);
         beginCopy();
 
-        assertThat(node.engine().recall(bucket, node.candidate("k").generation().key(), "request"))
+        assertThat(node.engine().requestedRecalls().recall(bucket, node.candidate("k").generation().key(), "request"))
                 .isEqualTo(RecallRequests.Answer.LOCAL);
 
         assertThat(node.settle(now())).isTrue();
@@ -111,7 +111,8 @@ class CopiesAndMovesTest extends ProtectedScenario {
         var _ = runDuringCopy(policy, () -> false);
         assertThat(node.settle(now())).isTrue();
 
-        assertThat(node.engine().run(new RunRequest(policy, now(), RunRequest.Reach.CHANGED)).problems()).isEmpty();
+        assertThat(node.engine().runs().run(new RunRequest(policy, now(), RunRequest.Reach.CHANGED)).problems())
+                .isEmpty();
         assertThat(node.candidate("k").tieredTo()).contains("cold");
     }
 
@@ -121,15 +122,15 @@ class CopiesAndMovesTest extends ProtectedScenario {
         PolicyVersion policy = protect("{ target: cold, every: 2m }\nwindow: { from: '%tR', to: '%tR' }"
                 .formatted(opens, opens.plusHours(1)), ALL);
         node.put("k", bytes(1, SMALL));
-        var _ = node.engine().run(new RunRequest(policy, now(), RunRequest.Reach.CHANGED));
+        var _ = node.engine().runs().run(new RunRequest(policy, now(), RunRequest.Reach.CHANGED));
         assertThat(node.candidate("k").intended()).isTrue();
 
         round();
         assertThat(history().state(bucket).progress().recoveryPoint()).contains(Instant.MAX);
 
         clock.advance(Duration.ofHours(6));
-        var _ = node.engine().run(new RunRequest(policy, now(), RunRequest.Reach.CHANGED));
-        assertThat(node.engine().awaitRunMoves("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
+        var _ = node.engine().runs().run(new RunRequest(policy, now(), RunRequest.Reach.CHANGED));
+        assertThat(node.engine().loop().awaitRunMoves("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
         assertThat(node.candidate("k").local()).isFalse();
     }
 
@@ -147,14 +148,14 @@ class CopiesAndMovesTest extends ProtectedScenario {
                 new Intent.Movement.Tier("cold", node.cloud().identity().fingerprint(),
                         TestNode.Setup.plain().storageClass(), Duration.ofDays(1)),
                 Map.of(new Intent.IntentId("0".repeat(31) + "1"), deleted))).hasSize(1);
-        RunReport _ = node.engine().run(new RunRequest(policy, now(), RunRequest.Reach.EVERYTHING));
+        RunReport _ = node.engine().runs().run(new RunRequest(policy, now(), RunRequest.Reach.EVERYTHING));
         assertThat(node.settle(now())).isTrue();
         assertThat(files("target", ".pack.object")).hasSize(1);
         assertThat(node.candidate("held").local()).isTrue();
 
         protect(BOTH, "{ name: held, when: 'object.key == \"held\"', then: { hold: { copy: false } } }", ALL);
         clock.advance(Duration.ofDays(2));
-        assertThat(node.engine().awaitRunMoves("safe", now(), Duration.ofMinutes(2))).isTrue();
+        assertThat(node.engine().loop().awaitRunMoves("safe", now(), Duration.ofMinutes(2))).isTrue();
 
         assertThat(node.candidate("z").local()).isFalse();
         assertThat(node.candidate("held").local()).isTrue();

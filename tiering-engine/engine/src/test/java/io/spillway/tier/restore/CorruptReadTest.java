@@ -32,14 +32,14 @@ class CorruptReadTest extends ProtectedScenario {
         damage(pack);
 
         if (byRecall) {
-            var _ = node.engine().recall(bucket, new ObjectKey("k"), "test");
+            var _ = node.engine().requestedRecalls().recall(bucket, new ObjectKey("k"), "test");
             node.workUntil(() -> openIntents(node).isEmpty());
         } else {
             assertThatThrownBy(() -> node.read("k")).isInstanceOf(ObjectStoreException.Damaged.class);
         }
 
         for (int start = 0; start < 3; start++) {
-            node.engine().checkBackups();
+            node.engine().backups().checkBackups();
             if (start > 0) {
                 node.engine().auditor().reportFindings();
             }

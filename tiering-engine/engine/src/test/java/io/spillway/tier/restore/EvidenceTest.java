@@ -47,8 +47,8 @@ class EvidenceTest extends ProtectedScenario {
             node.put(key, bytes(1, SMALL));
         }
         round();
-        var _ = node.engine().run(new RunRequest(policy, monthAhead(), RunRequest.Reach.EVERYTHING));
-        assertThat(node.engine().awaitRunMoves("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
+        var _ = node.engine().runs().run(new RunRequest(policy, monthAhead(), RunRequest.Reach.EVERYTHING));
+        assertThat(node.engine().loop().awaitRunMoves("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
         round();
     }
 
@@ -134,7 +134,7 @@ class EvidenceTest extends ProtectedScenario {
         PolicyVersion policy = protect(BOTH);
         node.put("k", bytes(1, SMALL));
         round();
-        node.engine().checkBackups();
+        node.engine().backups().checkBackups();
         Optional<Instant> verified = claim().verified();
         node.close();
         Path file = files("", bucket + ".db").getFirst();
@@ -143,14 +143,14 @@ class EvidenceTest extends ProtectedScenario {
         node = open();
         node.inForce(policy);
 
-        node.engine().checkBackups();
+        node.engine().backups().checkBackups();
 
         node.close();
         Files.move(away, file);
         node = open();
         node.inForce(policy);
         assertThat(claim().verified()).isPresent().isEqualTo(verified);
-        node.engine().checkBackups();
+        node.engine().backups().checkBackups();
         assertThat(claim().verified().orElseThrow()).isAfter(verified.orElseThrow());
     }
 
@@ -161,7 +161,7 @@ class EvidenceTest extends ProtectedScenario {
         removeBackups(node.cloud(), "");
         Files.delete(pack());
 
-        node.engine().checkBackups();
+        node.engine().backups().checkBackups();
         assertThat(claim().recoveryPoint()).isEmpty();
 
         node.engine().auditor().runDueAudits();
@@ -176,7 +176,7 @@ class EvidenceTest extends ProtectedScenario {
         StoredBackups.list(node.cloud(), backups).all().forEach(backup -> archivedKeys.add(backup.ref().key()));
         clock.advance(Duration.ofMinutes(70));
 
-        node.engine().checkBackups();
+        node.engine().backups().checkBackups();
 
         StoredBackups stored = StoredBackups.list(node.cloud(), backups);
         assertThat(stored.chain(stored.all().getFirst().name())).isNotEmpty()
@@ -260,7 +260,7 @@ class EvidenceTest extends ProtectedScenario {
         clock.advance(Duration.ofHours(3));
         assertThat(claim().withdrawn().orElseThrow()).contains("for more than 2 hours");
 
-        node.engine().checkBackups();
+        node.engine().backups().checkBackups();
         node.engine().auditor().runDueAudits();
 
         assertThat(claim().recoveryPoint()).contains(Instant.MAX);

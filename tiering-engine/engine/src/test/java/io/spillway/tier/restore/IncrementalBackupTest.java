@@ -46,7 +46,7 @@ class IncrementalBackupTest extends RestoreScenario {
     }
 
     private void backUp(TestNode node) {
-        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
+        assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
         clock.advance(Duration.ofMinutes(1));
     }
 
@@ -118,7 +118,7 @@ class IncrementalBackupTest extends RestoreScenario {
         try (TestNode node = open()) {
             node.createBucket();
             node.put("first", new byte[0]);
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
+            assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
             String listed = containerBackup(node);
             var target = new Target("cold", "COLD", node.cloud(), () -> {}, new TestKeys(), Compression.off());
             var restore = new Restore(

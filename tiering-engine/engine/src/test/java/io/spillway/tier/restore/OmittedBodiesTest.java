@@ -64,14 +64,14 @@ class OmittedBodiesTest extends ProtectedScenario {
     }
 
     private void backUp(String target) {
-        assertThat(node.engine().backUp(target, _ -> {}).orElseThrow().problem()).isEmpty();
+        assertThat(node.engine().backups().backUp(target, _ -> {}).orElseThrow().problem()).isEmpty();
         clock.advance(Duration.ofMinutes(1));
     }
 
     private void recall() throws Exception {
         // Only a batch is recalled inline.
         for (String key : List.of(KEY, "chunk")) {
-            var _ = node.engine().recall(bucket, new ObjectKey(key), "test");
+            var _ = node.engine().requestedRecalls().recall(bucket, new ObjectKey(key), "test");
         }
         node.workUntil(() -> !node.candidate(KEY).intended());
     }
@@ -95,7 +95,7 @@ class OmittedBodiesTest extends ProtectedScenario {
         for (Intent move : openIntents(node)) {
             var _ = node.directory().transitions().advance(move, ((Committed) move.state()).revoke("test"));
         }
-        node.engine().move(node.bucket(), new ObjectKey(KEY), node.stat(KEY).version(), "deep");
+        node.engine().requestedMoves().plan(node.bucket(), new ObjectKey(KEY), node.stat(KEY).version(), "deep");
         node.workUntil(() -> location(node, KEY) instanceof Location.Both);
         backUp("cold");
         deletePacks("deep");

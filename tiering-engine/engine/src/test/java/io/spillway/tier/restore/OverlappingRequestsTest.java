@@ -90,7 +90,7 @@ class OverlappingRequestsTest extends RestoreScenario {
     }
 
     private static BackupReport backUp(TestNode node) {
-        return node.engine().backUp("cold", _ -> {}).orElseThrow();
+        return node.engine().backups().backUp("cold", _ -> {}).orElseThrow();
     }
 
     private static boolean isOfBucket(CloudKey key) {

@@ -19,15 +19,16 @@ class ProtectedInlineTest extends ProtectedScenario {
         for (int i = 0; i < 150; i++) {
             node.put("x".repeat(900) + i, bytes(i, 4000));
         }
-        node.engine().run(new RunRequest(policy, now(), RunRequest.Reach.EVERYTHING));
+        node.engine().runs().run(new RunRequest(policy, now(), RunRequest.Reach.EVERYTHING));
         assertThat(node.settle(now())).isTrue();
         String key = "x".repeat(900) + 0;
         node.workUntil(() -> openIntents(node).stream().allMatch(move -> move.state() instanceof Committed));
-        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
+        assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
         assertThat(node.candidate(key).intended()).isTrue();
-        assertThat(node.engine().recall(bucket, new ObjectKey(key), "test")).isEqualTo(RecallRequests.Answer.LOCAL);
+        assertThat(node.engine().requestedRecalls().recall(bucket, new ObjectKey(key), "test"))
+                .isEqualTo(RecallRequests.Answer.LOCAL);
         clock.advance(Duration.ofMinutes(1));
-        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
+        assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
         node.close();
 
         assertThat(LostNode.withVolume(folder, clock).restore().unusable()).isEmpty();

@@ -76,7 +76,7 @@ class ProtectionTest extends ProtectedScenario {
         assertThat(burnAndRestore(BOTH).lost()).isEmpty();
         assertThat(contents()).isEqualTo(before);
 
-        node.engine().start();
+        node.engine().loop().start();
         CopyJobs jobs = node.engine().protector().copyJobs();
         jobs.startNeededJobs();
         JobContract.await(() -> jobs.list().getFirst().state().isOver());
@@ -112,7 +112,7 @@ class ProtectionTest extends ProtectedScenario {
         var _ = burnAndRestore(BOTH);
         assertThat(history().totals(bucket)).extracting(History.Totals::kept, History.Totals::local)
                 .containsExactly(new History.Amount(1, SMALL), new History.Amount(0, 0));
-        node.engine().start();
+        node.engine().loop().start();
         CopyJobs jobs = node.engine().protector().copyJobs();
         jobs.startNeededJobs();
         JobContract.await(() -> jobs.list().getFirst().state().isOver());
@@ -174,7 +174,7 @@ class ProtectionTest extends ProtectedScenario {
         node.put("new", bytes(4, SMALL));
         clock.advance(Duration.ofDays(1));
         collectLocal();
-        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
+        assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
         assertThat(recoveryPoint().orElseThrow()).isBetween(good, good.plusSeconds(60));
         Optional<Instant> published = recoveryPoint();
 
@@ -203,7 +203,7 @@ class ProtectionTest extends ProtectedScenario {
         node.put("moved-here", bytes(1, SMALL));
         var _ = moment();
         node.delete("moved");
-        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
+        assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
 
         var _ = burnAndRestore(BOTH);
         assertThat(node.list()).containsExactly("moved");
@@ -249,7 +249,7 @@ class ProtectionTest extends ProtectedScenario {
                         && alarm.message().contains("no backups here"));
 
         faults.none();
-        node.engine().retryTarget("cold");
+        node.engine().targetChecks().retryTarget("cold");
         round();
         isCurrent();
         assertThat(node.engine().alarms()).noneMatch(alarm -> alarm.subject().startsWith("protection"));
@@ -262,18 +262,18 @@ class ProtectionTest extends ProtectedScenario {
         node.put("large", bytes(2, LARGE));
         round();
         List<Path> packs = files("target", ".pack.object");
-        var _ = node.engine().run(new RunRequest(policy, monthAhead(), RunRequest.Reach.EVERYTHING));
-        assertThat(node.engine().recall(bucket, new ObjectKey("small"), "before its release"))
+        var _ = node.engine().runs().run(new RunRequest(policy, monthAhead(), RunRequest.Reach.EVERYTHING));
+        assertThat(node.engine().requestedRecalls().recall(bucket, new ObjectKey("small"), "before its release"))
                 .isEqualTo(RecallRequests.Answer.LOCAL);
-        assertThat(node.engine().awaitRunMoves("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
+        assertThat(node.engine().loop().awaitRunMoves("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
         assertThat(node.candidate("large").local()).isFalse();
 
-        var _ = node.engine().recall(bucket, new ObjectKey("large"), "after its release");
+        var _ = node.engine().requestedRecalls().recall(bucket, new ObjectKey("large"), "after its release");
         assertThat(node.settle(now())).isTrue();
         assertThat(List.of(node.candidate("small"), node.candidate("large"))).allMatch(Candidate::hasProtectionCopy);
         round();
         clock.advance(Duration.ofDays(10));
-        var _ = node.engine().collect();
+        var _ = node.engine().collector().run();
         assertThat(files("target", ".pack.object")).isEqualTo(packs).hasSize(2);
         assertThat(burnAndRestore(BOTH).lost()).isEmpty();
         assertThat(node.read("large")).isEqualTo(bytes(2, LARGE));
@@ -284,11 +284,11 @@ class ProtectionTest extends ProtectedScenario {
         PolicyVersion policy = protect(BOTH, OLD.formatted("deep"));
         node.put("k", bytes(1, SMALL));
         round();
-        var _ = node.engine().run(new RunRequest(policy, monthAhead(), RunRequest.Reach.EVERYTHING));
-        assertThat(node.engine().awaitRunMoves("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
+        var _ = node.engine().runs().run(new RunRequest(policy, monthAhead(), RunRequest.Reach.EVERYTHING));
+        assertThat(node.engine().loop().awaitRunMoves("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
         assertThat(node.candidate("k").tieredTo()).contains("deep");
         clock.advance(MONTH);
-        var _ = node.engine().collect();
+        var _ = node.engine().collector().run();
         assertThat(files("target", ".pack.object")).isEmpty();
         assertThat(node.read("k")).isEqualTo(bytes(1, SMALL));
     }
@@ -375,7 +375,7 @@ class ProtectionTest extends ProtectedScenario {
         node.put("k", bytes(1, SMALL));
         round();
         node.emptyInto("deep");
-        assertThat(node.engine().evacuate()).isTrue();
+        assertThat(node.engine().loop().evacuate()).isTrue();
         assertThat(node.settle(monthAhead())).isTrue();
         assertThat(node.candidate("k")).matches(Candidate::hasProtectionCopy).extracting(Candidate::target)
                 .isEqualTo(Optional.of("deep"));

@@ -49,7 +49,7 @@ class RecallAtOtherSiteTest extends RestoreScenario {
                     List.of(arrived));
             stream.startWriting(bucket, 3, Optional.of(Section.SITE_FOLLOWER));
             assertThat(node.candidate("k").tieredTo()).isEmpty();
-            var _ = node.engine().backUp("cold", _ -> {});
+            var _ = node.engine().backups().backUp("cold", _ -> {});
         }
 
         assertThat(LostNode.of(folder, clock).restore().rebuilt().totals().lost()).isZero();

@@ -38,7 +38,7 @@ class RecalledObjectsTest extends RestoreScenario {
             recall(node, "large");
             recall(node, "small");
             assertThat(location(node, "large")).isInstanceOf(Location.Local.class);
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+            assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         }
 
         LostNode lost = LostNode.of(folder, clock);
@@ -55,8 +55,8 @@ class RecalledObjectsTest extends RestoreScenario {
                     .isEqualTo(LARGE + 700);
 
             clock.advance(TestNode.GARBAGE_GRACE.plusDays(2));
-            node.engine().collect();
-            node.engine().collect();
+            node.engine().collector().run();
+            node.engine().collector().run();
             assertThat(node.read("large")).as("the note is gone with its reason").isEqualTo(bytes(1, LARGE));
             recall(node, "large");
             assertThat(location(node, "large")).isInstanceOf(Location.Local.class);
@@ -72,7 +72,7 @@ class RecalledObjectsTest extends RestoreScenario {
             tier(node);
             recall(node, "k");
             assertThat(location(node, "k")).isInstanceOf(Location.Local.class);
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+            assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         }
         assertThat(LostNode.of(folder, clock).restore().rebuilt().totals().lost()).isZero();
         try (TestNode node = open()) {
@@ -89,7 +89,7 @@ class RecalledObjectsTest extends RestoreScenario {
             assertThat(node.settle(monthAhead())).isTrue();
             recall(node, "k");
             node.rename("k", "before");
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+            assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
             node.rename("tiered", "after");
         }
         assertThat(LostNode.of(folder, clock).restore().rebuilt().totals().lost()).isZero();
@@ -105,7 +105,7 @@ class RecalledObjectsTest extends RestoreScenario {
         try (TestNode node = open()) {
             release(node, LARGE);
             recall(node, "k");
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+            assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         }
         assertThat(LostNode.withVolume(folder, clock).restore().rebuilt().totals().lost()).isZero();
         try (TestNode node = open()) {
@@ -120,7 +120,7 @@ class RecalledObjectsTest extends RestoreScenario {
             release(node, LARGE);
             recall(node, "k");
             node.put("k", bytes(2, LARGE));
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+            assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         }
         assertThat(LostNode.of(folder, clock).restore().rebuilt().totals().lost()).isOne();
         try (TestNode node = open()) {
@@ -140,7 +140,7 @@ class RecalledObjectsTest extends RestoreScenario {
                 throw new CloudException.AccessDenied("the key may only read and delete");
             });
             clock.advance(TestNode.GARBAGE_GRACE.plusDays(3));
-            node.engine().collect();
+            node.engine().collector().run();
             assertThat(packs(node)).hasSize(1);
         }
         assertThat(LostNode.of(folder, clock).restore().rebuilt().totals().lost()).isZero();
@@ -156,7 +156,7 @@ class RecalledObjectsTest extends RestoreScenario {
             release(node, LARGE);
             recall(node, "k");
             clock.advance(TestNode.GARBAGE_GRACE.plusHours(1));
-            node.engine().collect();
+            node.engine().collector().run();
             assertThat(packs(node)).isEmpty();
         }
         assertThat(LostNode.of(folder, clock).restore().rebuilt().totals().lost()).isOne();
@@ -168,8 +168,8 @@ class RecalledObjectsTest extends RestoreScenario {
     }
 
     private void recall(TestNode node, String key) throws Exception {
-        assertThat(node.engine().recall(node.bucket().ref(), new ObjectKey(key), "test"))
+        assertThat(node.engine().requestedRecalls().recall(node.bucket().ref(), new ObjectKey(key), "test"))
                 .isIn(Answer.PLANNED, Answer.LOCAL);
-        assertThat(node.engine().awaitRunMoves("archive", now(), Duration.ofMinutes(2))).isTrue();
+        assertThat(node.engine().loop().awaitRunMoves("archive", now(), Duration.ofMinutes(2))).isTrue();
     }
 }

@@ -35,7 +35,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 /** A restore returns a bucket to its recovery point, and nothing relies on what is beyond that point. */
 class RecoveryPointTest extends ProtectedScenario {
     private RebuildResult.Protected restoreNewestBackup() throws Exception {
-        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
+        assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
         node.close();
         RestoreReport report = LostNode.of(folder, clock).restore();
         node = open();
@@ -108,7 +108,7 @@ class RecoveryPointTest extends ProtectedScenario {
                 });
                 assertThat(uploading.await(1, TimeUnit.MINUTES)).isTrue();
                 assertThat(node.directory().transitions().openIntents(bucket, Optional.empty(), 1)).isNotEmpty();
-                assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
+                assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
             } finally {
                 lost.countDown();
             }
@@ -162,13 +162,13 @@ class RecoveryPointTest extends ProtectedScenario {
         node.put("pack", bytes(2, SMALL));
         node.put("later", bytes(3, SMALL));
 
-        var _ = node.engine().run(new RunRequest(policy, monthAhead(), RunRequest.Reach.EVERYTHING));
-        assertThat(node.engine().awaitRunMoves("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
+        var _ = node.engine().runs().run(new RunRequest(policy, monthAhead(), RunRequest.Reach.EVERYTHING));
+        assertThat(node.engine().loop().awaitRunMoves("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
         assertThat(node.candidate("earlier").local()).isFalse();
         assertThat(node.candidate("later").local()).isTrue();
 
         round();
-        assertThat(node.engine().awaitRunMoves("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
+        assertThat(node.engine().loop().awaitRunMoves("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
         assertThat(node.candidate("later").local()).isFalse();
     }
 
@@ -197,7 +197,7 @@ class RecoveryPointTest extends ProtectedScenario {
             try {
                 var _ = threads.submit(() -> {
                     if (scheduled) {
-                        return node.engine().backUp("cold", _ -> {});
+                        return node.engine().backups().backUp("cold", _ -> {});
                     }
                     round();
                     return null;

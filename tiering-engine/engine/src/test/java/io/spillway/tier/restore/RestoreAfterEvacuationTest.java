@@ -24,7 +24,7 @@ class RestoreAfterEvacuationTest extends RestoreScenario {
             node.empty(false);
             do {
                 assertThat(node.settle(now())).isTrue();
-            } while (node.engine().evacuate());
+            } while (node.engine().loop().evacuate());
             clock.advance(TestNode.RELEASE_GRACE.plusMinutes(1));
             assertThat(node.settle(now())).as("the last proofs, behind a backup").isTrue();
         }

@@ -42,7 +42,7 @@ class RestoreCutShortTest {
             node.createBucket();
             node.put("k", BYTES);
             var month = node.clock().instant().plus(Duration.ofDays(31));
-            var _ = node.engine()
+            var _ = node.engine().runs()
                     .run(new RunRequest(node.inForce(Policies.archive(1)), month, RunRequest.Reach.EVERYTHING));
             assertThat(node.settle(node.clock().instant())).isTrue();
             assertThat(node.settle(month)).isTrue();

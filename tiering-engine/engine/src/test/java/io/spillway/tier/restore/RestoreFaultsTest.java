@@ -41,7 +41,7 @@ class RestoreFaultsTest extends RestoreScenario {
         try (TestNode node = open()) {
             assertThat(node.read("k")).isEqualTo(bytes(1, 100_000));
             node.put("next", bytes(2, 100));
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+            assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
             assertThat(backups(node.cloud())).as("the damaged ones go when they are replaced").hasSize(2);
         }
         assertThat(LostNode.of(folder, clock).restore().unusable()).isEmpty();
@@ -78,7 +78,7 @@ class RestoreFaultsTest extends RestoreScenario {
             node.put("k", bytes(1, 300_000));
             tier(node, false);
             node.workUntil(stopped::get);
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+            assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         }
         LostNode lost = LostNode.of(folder, clock);
         assertThat(lost.restore().rebuilt().totals().lost()).isOne();
@@ -100,7 +100,7 @@ class RestoreFaultsTest extends RestoreScenario {
             node.put("k", bytes(1, 300_000));
             tier(node, false);
             node.workUntil(stopped::get);
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+            assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         }
         LostNode.of(folder, clock).restore();
         try (TestNode node = open()) {
@@ -121,16 +121,16 @@ class RestoreFaultsTest extends RestoreScenario {
     void aRecallThatHadFetchedLeavesTheRemoteBytesWhereTheyAre() throws Exception {
         try (TestNode node = open(throwing(Step.RECALL))) {
             release(node, 300_000);
-            node.engine().recall(node.bucket().ref(), new ObjectKey("k"), "test");
+            node.engine().requestedRecalls().recall(node.bucket().ref(), new ObjectKey("k"), "test");
             node.workUntil(stopped::get);
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+            assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         }
         LostNode.of(folder, clock).restore();
         try (TestNode node = open()) {
             assertThat(node.settle(now())).isTrue();
             assertThat(location(node, "k")).isInstanceOf(Location.Remote.class);
             clock.advance(TestNode.GARBAGE_GRACE.multipliedBy(2));
-            node.engine().collect();
+            node.engine().collector().run();
             node.cluster().collector().run();
             assertThat(localNotes(node)).isEmpty();
             assertThat(node.read("k")).isEqualTo(bytes(1, 300_000));
@@ -144,16 +144,16 @@ class RestoreFaultsTest extends RestoreScenario {
             clock.advance(Duration.ofDays(1));
             node.cluster().collector().run();
             assertThat(chunkFiles(node)).isZero();
-            node.engine().recall(node.bucket().ref(), new ObjectKey("k"), "test");
+            node.engine().requestedRecalls().recall(node.bucket().ref(), new ObjectKey("k"), "test");
             node.workUntil(stopped::get);
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+            assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
             assertThat(chunkFiles(node)).isPositive();
         }
         LostNode.withVolume(folder, clock).restore();
         try (TestNode node = open()) {
             assertThat(node.settle(now())).isTrue();
             clock.advance(TestNode.GARBAGE_GRACE.multipliedBy(2));
-            node.engine().collect();
+            node.engine().collector().run();
             node.cluster().collector().run();
             assertThat(chunkFiles(node)).isPositive();
             assertThat(location(node, "k")).isInstanceOf(Location.Remote.class);
@@ -170,15 +170,15 @@ class RestoreFaultsTest extends RestoreScenario {
             tier(node);
             node.put("gone", bytes(3, 300_000));
             assertThat(location(node, "k")).isInstanceOf(Location.Both.class);
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+            assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         }
         LostNode.of(folder, clock).restore();
         try (TestNode node = open()) {
             assertThat(location(node, "small")).as("inline, so in the backup").isInstanceOf(Location.Both.class);
             assertThat(location(node, "k")).isInstanceOf(Location.Remote.class);
-            assertThat(node.engine().recall(node.bucket().ref(), new ObjectKey("k"), "test"))
+            assertThat(node.engine().requestedRecalls().recall(node.bucket().ref(), new ObjectKey("k"), "test"))
                     .isEqualTo(RecallRequests.Answer.PLANNED);
-            assertThat(node.engine().recall(node.bucket().ref(), new ObjectKey("gone"), "test"))
+            assertThat(node.engine().requestedRecalls().recall(node.bucket().ref(), new ObjectKey("gone"), "test"))
                     .isEqualTo(RecallRequests.Answer.LOST);
             assertThat(node.settle(now())).isTrue();
             assertThat(location(node, "k")).isInstanceOf(Location.Local.class);

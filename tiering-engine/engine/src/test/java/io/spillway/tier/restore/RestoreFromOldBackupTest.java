@@ -58,9 +58,9 @@ class RestoreFromOldBackupTest extends RestoreScenario {
         try (TestNode node = open()) {
             assertThat(pack(node)).isEqualTo(oldPack);
             everythingReads(node);
-            node.engine().collect();
+            node.engine().collector().run();
             clock.advance(TestNode.DEAD.plusHours(1));
-            node.engine().collect();
+            node.engine().collector().run();
             collectPastTheGrace(node);
             AuditReport audit = audit(node);
 
@@ -91,7 +91,7 @@ class RestoreFromOldBackupTest extends RestoreScenario {
         assertThat(LostNode.isComplete(LostNode.of(folder, clock).restore())).isFalse();
 
         try (TestNode node = open()) {
-            node.engine().collect();
+            node.engine().collector().run();
             collectPastTheGrace(node);
             AuditReport audit = audit(node);
 
@@ -124,21 +124,21 @@ class RestoreFromOldBackupTest extends RestoreScenario {
             }
             return store.put(key, source, condition, journal);
         });
-        node.engine().collect();
+        node.engine().collector().run();
         faults.none();
         newPack = pack(node);
         assertThat(packs(node)).containsExactlyInAnyOrder(oldPack, newPack);
     }
 
     private static void backUp(TestNode node) {
-        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+        assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
     }
 
     private void collectPastTheGrace(TestNode node) throws Exception {
         clock.advance(TestNode.GARBAGE_GRACE.plus(TestNode.LONGEST_UPLOAD).plusHours(1));
-        node.engine().collect();
+        node.engine().collector().run();
         clock.advance(TestNode.LONGEST_UPLOAD.plusHours(1));
-        node.engine().collect();
+        node.engine().collector().run();
     }
 
     private static AuditReport audit(TestNode node) throws Exception {

@@ -124,7 +124,7 @@ abstract class RestoreScenario {
     }
 
     void tier(TestNode node, boolean wait) throws Exception {
-        var _ = node.engine()
+        var _ = node.engine().runs()
                 .run(new RunRequest(node.inForce(Policies.archive(1)), monthAhead(), RunRequest.Reach.EVERYTHING));
         if (wait) {
             assertThat(node.settle(now())).isTrue();

@@ -58,7 +58,7 @@ class RestoreTest extends RestoreScenario {
             node.put("empty", new byte[0]);
             UploadRef open = upload(node, "unfinished");
             node.cluster().store().putPart(node.context(), open, 1, new BytesSource(bytes(6, 1000)));
-            BackupReport report = node.engine().backUp("cold", _ -> {}).orElseThrow();
+            BackupReport report = node.engine().backups().backUp("cold", _ -> {}).orElseThrow();
             assertThat(report.isComplete()).isTrue();
             assertThat(report.sent()).isOne();
             before = stats(node, "gone/a", "gone/parts", "both", "both/small", "here", "small", "empty");
@@ -149,7 +149,7 @@ class RestoreTest extends RestoreScenario {
                     new Expiry.ByRule("archive", 1, "old", 10, Optional.empty()),
                     List.of(new Expiry.Due(due.generation().key(), due.generation().version(), 1, due.touched())));
             assertThat(node.list()).isEmpty();
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+            assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         }
         LostNode lost = LostNode.of(folder, clock);
         RestoreReport _ = lost.restore();
@@ -169,7 +169,7 @@ class RestoreTest extends RestoreScenario {
             assertThat(node.settle(monthAhead())).isTrue();
             node.put("k", bytes(2, 150_000));
             node.delete("k");
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+            assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
             before = versions(node);
         }
         LostNode lost = LostNode.of(folder, clock);
@@ -199,18 +199,18 @@ class RestoreTest extends RestoreScenario {
         try (TestNode node = open()) {
             node.createBucket();
             node.put("k", bytes(1, 1000));
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow())
+            assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow())
                     .extracting(BackupReport::sent, BackupReport::unchanged).containsExactly(1L, 0L);
             List<String> keys = backups(node.cloud());
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow())
+            assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow())
                     .extracting(BackupReport::sent, BackupReport::unchanged).containsExactly(0L, 1L);
             assertThat(backups(node.cloud())).filteredOn(key -> !key.contains("namespace"))
                     .isEqualTo(keys.stream().filter(key -> !key.contains("namespace")).toList());
             assertThat(backups(node.cloud())).hasSize(2);
             removeBackups(node.cloud(), "");
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().sent())
+            assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().sent())
                     .as("a copy that somebody removed is made anew").isOne();
-            assertThat(node.engine().backUp("other", _ -> {})).isEmpty();
+            assertThat(node.engine().backups().backUp("other", _ -> {})).isEmpty();
         }
     }
 
@@ -218,14 +218,14 @@ class RestoreTest extends RestoreScenario {
     void theBackupsOfARemovedBucketGoWithItsGarbage() throws Exception {
         try (TestNode node = open()) {
             node.createBucket();
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().sent()).isOne();
+            assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().sent()).isOne();
             node.cluster().store().deleteContainer(node.context(), TestNode.BUCKET);
-            node.engine().collect();
+            node.engine().collector().run();
             assertThat(backups(node.cloud())).hasSize(2);
             clock.advance(TestNode.GARBAGE_GRACE.plusHours(1));
-            node.engine().collect();
+            node.engine().collector().run();
             assertThat(backups(node.cloud())).singleElement().asString().contains("namespace");
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+            assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         }
     }
 
@@ -234,7 +234,7 @@ class RestoreTest extends RestoreScenario {
         AccountUsage usage;
         try (TestNode node = open()) {
             release(node, 100_000);
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+            assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
             usage = usage(node);
             removeBackups(node.cloud(), "namespace/");
         }
@@ -252,7 +252,7 @@ class RestoreTest extends RestoreScenario {
     void aNodeThatIsThereIsNotReplaced() throws Exception {
         try (TestNode node = open()) {
             node.createBucket();
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+            assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         }
         Path kept = folder.resolve("kept");
         Files.move(TestNode.directory(folder), kept);

@@ -34,7 +34,7 @@ class RestoredStayTest {
             node.directory().transitions().pinLocal(node.bucket().ref(),
                     List.of(node.candidate("for-good").generation()),
                     Transitions.FOREVER);
-            assertThat(node.engine().backUp("cold", _ -> {})).isPresent();
+            assertThat(node.engine().backups().backUp("cold", _ -> {})).isPresent();
         }
         LostNode.of(folder, setup.clock()).restore();
         try (TestNode node = TestNode.open(folder, setup)) {
@@ -53,7 +53,7 @@ class RestoredStayTest {
             }
             assertThat(passed(node)).isZero();
             assertThat(passed(node)).isEqualTo(5);
-            assertThat(node.engine().backUp("cold", _ -> {})).isPresent();
+            assertThat(node.engine().backups().backUp("cold", _ -> {})).isPresent();
         }
         LostNode.of(folder, setup.clock()).restore();
         try (TestNode node = TestNode.open(folder, setup)) {
@@ -64,7 +64,7 @@ class RestoredStayTest {
 
     /** How many objects a run passes over. */
     private static long passed(TestNode node) throws Exception {
-        RunReport report = node.engine().run(
+        RunReport report = node.engine().runs().run(
                 new RunRequest(node.inForce(Policies.archive(1)), node.clock().instant(), RunRequest.Reach.CHANGED));
         assertThat(report.problems()).isEmpty();
         return report.passed();

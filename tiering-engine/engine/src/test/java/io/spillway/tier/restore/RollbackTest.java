@@ -376,8 +376,8 @@ class RollbackTest extends ProtectedScenario {
             node.put(key, bytes(1, LARGE));
         }
         PolicyVersion policy = protect(HISTORY, "{ name: all, when: 'object.size > 0', then: { tier: cold } }");
-        var _ = node.engine().run(new RunRequest(policy, monthAhead(), RunRequest.Reach.EVERYTHING));
-        assertThat(node.engine().awaitRunMoves("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
+        var _ = node.engine().runs().run(new RunRequest(policy, monthAhead(), RunRequest.Reach.EVERYTHING));
+        assertThat(node.engine().loop().awaitRunMoves("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
         Instant good = moment();
         for (String key : keys) {
             store().changeLock(node.context(), node.put(key, bytes(2, 10)).ref(),
@@ -416,7 +416,7 @@ class RollbackTest extends ProtectedScenario {
         node.delete("k");
         store().deleteContainer(node.context(), TestNode.BUCKET);
         round();
-        var _ = node.engine().backUp("cold", _ -> {});
+        var _ = node.engine().backups().backUp("cold", _ -> {});
         clock.advance(Duration.ofDays(6));
         collectLocal();
         node.cluster().directory().resumePendingContainers();
@@ -426,7 +426,7 @@ class RollbackTest extends ProtectedScenario {
 
         round();
         clock.advance(Duration.ofDays(2));
-        var _ = node.engine().collect();
+        var _ = node.engine().collector().run();
         node.close();
         assertThat(LostNode.isComplete(LostNode.of(folder, clock).restore())).isTrue();
         node = open();
@@ -439,7 +439,7 @@ class RollbackTest extends ProtectedScenario {
                 "{ name: all, when: 'object.size > 0', then: { expire: {} } }");
         node.put("k", bytes(1, SMALL));
         Instant good = moment();
-        var _ = node.engine().run(new RunRequest(policy, now(), RunRequest.Reach.EVERYTHING));
+        var _ = node.engine().runs().run(new RunRequest(policy, now(), RunRequest.Reach.EVERYTHING));
         assertThat(node.list()).isEmpty();
         clock.advance(Duration.ofDays(20));
         collectLocal();

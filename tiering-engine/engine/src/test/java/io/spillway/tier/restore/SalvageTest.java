@@ -92,7 +92,7 @@ class SalvageTest extends RestoreScenario {
         try (TestNode node = open()) {
             node.createBucket();
             node.put("inline", bytes(4, 10));
-            node.engine().backUp("cold", _ -> {});
+            node.engine().backups().backUp("cold", _ -> {});
             file = file(node);
         }
         Files.writeString(file, "no database");
@@ -113,7 +113,7 @@ class SalvageTest extends RestoreScenario {
             node.put("deleted", bytes(3, 20_000));
             node.delete("deleted");
             node.put("inline", bytes(4, 10));
-            node.engine().backUp("cold", _ -> {});
+            node.engine().backups().backUp("cold", _ -> {});
             clock.advance(Duration.ofMinutes(1));
             putInParts(node, "parts", bytes(5, 200_000));
             tier(node);
@@ -188,7 +188,7 @@ class SalvageTest extends RestoreScenario {
             store.putPart(node.context(), upload(node, "k"), 1, new BytesSource(bytes(2, 200_000)));
             clock.advance(Duration.ofMinutes(1));
             node.put("k", bytes(3, 200_000));
-            node.engine().backUp("cold", _ -> {});
+            node.engine().backups().backUp("cold", _ -> {});
             UploadRef gaps = upload(node, "gaps");
             String etag = store.putPart(node.context(), gaps, 7, new BytesSource(bytes(4, 200_000))).etag();
             store.completeUpload(node.context(), gaps, Completion.of(new CompletedPart(7, etag, List.of())));
@@ -206,7 +206,7 @@ class SalvageTest extends RestoreScenario {
             assertThat(result(node).counts()).isEqualTo(Map.of(Result.RESTORED, 2L, Result.DOUBTFUL, 2L));
             assertThat(node.read(salvaged("k"))).isEqualTo(bytes(3, 200_000));
             assertThat(node.read(salvaged("gaps"))).isEqualTo(bytes(4, 200_000));
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
+            assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
 
             var directory = node.cluster().directory();
             ContainerRef into = directory.findContainer(INTO).orElseThrow().ref();

@@ -64,7 +64,7 @@ class MakingRoomTest {
     }
 
     private long planned(PolicyVersion policy) throws Exception {
-        return node.engine()
+        return node.engine().runs()
                 .run(new RunRequest(node.inForce(policy), node.clock().instant(), RunRequest.Reach.EVERYTHING))
                 .rules().getFirst().planned();
     }
@@ -176,7 +176,7 @@ class MakingRoomTest {
         node.workUntil(() -> movedOut().size() >= 2);
 
         node.clock().advance(Duration.ofHours(1));
-        node.engine().close();
+        node.engine().loop().close();
 
         assertThat(movedOut()).hasSize(2);
     }
@@ -219,7 +219,7 @@ class MakingRoomTest {
                 "1.0 MiB more");
 
         node.room(10 * TOTAL, 3 * TOTAL);
-        assertThat(node.engine().isUnderPressure(ROOM.policy())).isFalse();
+        assertThat(node.engine().runs().isUnderPressure(ROOM.policy())).isFalse();
         assertThat(node.engine().alarms()).isEmpty();
     }
 }

@@ -213,7 +213,7 @@ class RepeatedRunTest {
             }
             case 8 -> {
                 if (object.isPresent()) {
-                    var _ = node.engine().recall(node.bucket().ref(), new ObjectKey(key), "test");
+                    var _ = node.engine().requestedRecalls().recall(node.bucket().ref(), new ObjectKey(key), "test");
                 }
             }
             case 9, 10 -> {
@@ -352,7 +352,7 @@ class RepeatedRunTest {
         PolicyVersion policy = begun("object.size == 7");
         assertThat(node.settle(node.clock().instant())).isTrue();
         expect(policy, 1);
-        var _ = node.engine().recall(node.bucket().ref(), new ObjectKey("object-6"), "test");
+        var _ = node.engine().requestedRecalls().recall(node.bucket().ref(), new ObjectKey("object-6"), "test");
         assertThat(node.settle(node.clock().instant())).isTrue();
         expect(policy, 1, "object-6");
     }

@@ -128,7 +128,7 @@ public final class BackupScheduler extends JobRunner<BackupRun> {
             if (!before.keys().equals(now.keys())) {
                 check.repairKeys(target);
             }
-            engine.backUpSettings(target);
+            engine.backups().backUpSettings(target);
             backedUpRevisions.put(target, now);
         } catch (CloudException | IOException | ObjectStoreException e) {
             // A failing target has its own alarm.
@@ -210,7 +210,7 @@ public final class BackupScheduler extends JobRunner<BackupRun> {
         boolean cancelled = false;
         try (var _ = TransferMeters.NODE.of(new TransferId(TransferId.Kind.BACKUP, target, run.job().id()))
                 .begin(Work.Point.UPLOAD)) {
-            report = engine.backUp(target, soFar -> {
+            report = engine.backups().backUp(target, soFar -> {
                 run.throttle().throwIfStopped();
                 run.report(job -> job.withReport(soFar, Optional.empty()));
             }).orElseThrow(() -> new TierException(

@@ -14,7 +14,7 @@ import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport.Problem;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport.RuleCount;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.policy.Policy.PolicyVersion;
-import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.engine.GroupRuns;
 import io.spillway.tier.run.RunControl;
 import io.spillway.tier.run.RunRequest;
 
@@ -23,7 +23,7 @@ final class LifecycleRun {
     /** Rules that a report names; those of further buckets are only counted as objects. */
     private static final int MAX_REPORTED_RULES = 200;
 
-    private final TieringEngine engine;
+    private final GroupRuns runs;
     private final BucketLifecycles lifecycles;
     private final Instant instant;
     private final RunRequest.Reach reach;
@@ -36,9 +36,9 @@ final class LifecycleRun {
     private long staying;
 
     /** @param before the partial report of an interrupted run */
-    LifecycleRun(TieringEngine engine, BucketLifecycles lifecycles, Instant instant, RunRequest.Reach reach,
+    LifecycleRun(GroupRuns runs, BucketLifecycles lifecycles, Instant instant, RunRequest.Reach reach,
             RunReport before, BooleanSupplier shouldContinue) {
-        this.engine = engine;
+        this.runs = runs;
         this.lifecycles = lifecycles;
         this.instant = instant;
         this.reach = reach;
@@ -64,7 +64,7 @@ final class LifecycleRun {
                 .ifPresent(reason -> problems.add(new Problem(Problem.Kind.HINDERS, reason)));
         Optional<PolicyVersion> version = lifecycles.of(container, instant);
         if (version.isPresent()) {
-            add(container.name() + "/", engine.run(new RunRequest(version.get(), instant, reach), new RunControl() {
+            add(container.name() + "/", runs.run(new RunRequest(version.get(), instant, reach), new RunControl() {
                 @Override
                 public Optional<ContainerEntry> only() {
                     return Optional.of(container);

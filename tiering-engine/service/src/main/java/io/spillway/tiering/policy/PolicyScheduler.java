@@ -279,7 +279,7 @@ public final class PolicyScheduler implements AutoCloseable {
     private boolean hasToFreeSpace(PolicyVersion version) {
         String name = version.policy().name();
         try {
-            return engine.isUnderPressure(version.policy()) && version.policy().applies().capacityOverlay()
+            return engine.runs().isUnderPressure(version.policy()) && version.policy().applies().capacityOverlay()
                     && nextRunTime(name).isPresent()
                     && records.runs(name).stream().noneMatch(run -> run.state().isOpen()
                             || run.trigger() == Trigger.CAPACITY && run.version() == version.number()
@@ -308,7 +308,7 @@ public final class PolicyScheduler implements AutoCloseable {
             while (version.isPresent()) {
                 boolean resumes = run.state() == State.RUNNING && run.version() == version.get().number();
                 RunCheckpointer course = new RunCheckpointer(markRunning(run, version.get(), resumes), version.get());
-                RunReport report = engine.run(
+                RunReport report = engine.runs().run(
                         new RunRequest(version.get(), course.run.instant(), reach(course.run)), course);
                 run = course.run;
                 if (closed) {
@@ -343,7 +343,7 @@ public final class PolicyScheduler implements AutoCloseable {
         PolicyRunRecord run = entered.withProgress(0, entered.passed(), entered.report());
         records.saveRun(run);
         lifecycleQueue.current = run;
-        var lifecycles = new LifecycleRun(engine, policies.lifecycles(), instant,
+        var lifecycles = new LifecycleRun(engine.runs(), policies.lifecycles(), instant,
                 instant.isAfter(now) ? Reach.EVERYTHING : Reach.CHANGED, entered.report(), () -> !closed);
         String passed = entered.passed().map(ContainerName::value).orElse("");
         for (ContainerEntry container : policies.lifecycles().buckets()) {

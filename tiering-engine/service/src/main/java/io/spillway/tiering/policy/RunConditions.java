@@ -39,8 +39,9 @@ public record RunConditions(TieringEngine engine, PriceCatalog prices, Supplier<
     /** @param notes receives the plan's notes on the pool's fill level */
     public BillingTerms of(Policy policy, BillingTerms terms, Consumer<String> notes) throws ObjectStoreException {
         return terms
-                .withConditions(new Conditions(Optional.of(engine.previewUnderPressure(new PolicyVersion(policy, 0),
-                        terms.from(), notes)),
+                .withConditions(new Conditions(
+                        Optional.of(engine.runs().previewUnderPressure(new PolicyVersion(policy, 0),
+                                terms.from(), notes)),
                         engine.spending().spent(policy, terms.from()), target -> link(target, terms.bytesPerSecond()),
                         Optional.of(upkeep)));
     }

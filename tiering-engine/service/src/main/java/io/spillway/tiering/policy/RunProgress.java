@@ -39,12 +39,12 @@ public final class RunProgress {
      */
     public boolean settle(PolicyRunRecord run, Duration limit) throws ObjectStoreException, InterruptedException {
         // A run that is still scanning has not planned all of its moves.
-        if (!engine.awaitRunMoves(run.policy(), run.instant(), limit) || run.state().isOpen()) {
+        if (!engine.loop().awaitRunMoves(run.policy(), run.instant(), limit) || run.state().isOpen()) {
             return false;
         }
         // An operator is waiting, so the last releases do not wait for tomorrow's backup.
-        engine.expediteReleases();
-        return engine.awaitRunMoves(run.policy(), run.instant(), limit);
+        engine.loop().expediteReleases();
+        return engine.loop().awaitRunMoves(run.policy(), run.instant(), limit);
     }
 
     /** Describes what a settled run leaves undone. */
@@ -55,7 +55,8 @@ public final class RunProgress {
     /** Counts the policy's intents by state. */
     public IntentCounts counts(PolicyRunRecord run, PolicyVersion version) throws ObjectStoreException {
         long begun = System.nanoTime();
-        IntentCounts counts = engine.countIntents(new RunRequest(version, run.instant(), Reach.EVERYTHING));
+        IntentCounts counts = IntentCounts.of(new RunRequest(version, run.instant(), Reach.EVERYTHING),
+                engine.directory().candidates(), engine.directory().transitions());
         long now = System.nanoTime();
         counted = new CachedCounts(run.policy(), run.number(), counts, now + PAUSE_FACTOR * (now - begun));
         return counts;

@@ -75,7 +75,7 @@ final class UndoneMoves {
                 }
             }
             for (Map.Entry<String, List<RemoteObject>> packs : unreleased.entrySet()) {
-                Optional<Target> target = engine.directUploads().targets().find(packs.getKey());
+                Optional<Target> target = engine.targets().find(packs.getKey());
                 if (target.isPresent()) {
                     engine.directUploads().verifier().findObstacle(bucket, target.get(), packs.getValue())
                             .ifPresent(obstacle -> reasons.add("local copies stay, because " + obstacle));

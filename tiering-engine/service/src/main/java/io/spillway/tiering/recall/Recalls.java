@@ -96,7 +96,7 @@ public final class Recalls {
             // Pin the object first, or a concurrent policy run could move it out again.
             transitions.pinLocal(container, List.of(candidate.generation()), stays);
         }
-        Answer answer = engine.recall(container, key, requestId, speed);
+        Answer answer = engine.requestedRecalls().recall(container, key, requestId, speed);
         if (answer == Answer.ABSENT) {
             throw new ObjectStoreException.NoSuchKey(bucket, key);
         }

@@ -290,7 +290,8 @@ public final class ObjectHistory {
         }
         Optional<PolicyVersion> governing = policies.governingPolicy(container.get().account().value(), bucket.value());
         Facts facts = folders(container.get(), governing).of(candidate.get()).withRank(place.get());
-        Optional<Intent> latest = transitions.latest(ref, candidate.get().generation()).map(engine::withGrace);
+        Optional<Intent> latest = transitions.latest(ref, candidate.get().generation())
+                .map(engine.committer()::withGrace);
         Optional<PolicyVersion> capacity = policies.capacityPolicyFor(container.get().account().value(),
                 bucket.value());
         return new ObjectStatus(latest,
@@ -471,8 +472,8 @@ public final class ObjectHistory {
                         .findFirst())
                 .map(alarm -> new WaitReason(alarm.subject() + " is " + alarm.message(), Optional.empty()));
         Optional<WaitReason> alarmOrBudget = target.or(() -> next.map(Due::then).filter(Action.Tier.class::isInstance)
-                .flatMap(action -> engine.waitReason(((Action.Tier) action).target())));
-        return alarmOrBudget.isPresent() ? alarmOrBudget : engine.waitReason(policy);
+                .flatMap(action -> engine.runs().waitReason(((Action.Tier) action).target())));
+        return alarmOrBudget.isPresent() ? alarmOrBudget : engine.runs().waitReason(policy);
     }
 
     /** A pair waits for each of its targets. */

@@ -184,9 +184,9 @@ public record EngineOffloadTargets(EngineDirectTargets direct, TieringEngine eng
             ObjectKey key = object.generation().key();
             if (object.target().isEmpty() && !object.intended()
                     && object.stays().filter(direct.clock().instant()::isBefore).isEmpty()) {
-                engine.move(entry, key, object.generation().version(),
+                engine.requestedMoves().plan(entry, key, object.generation().version(),
                         Objects.requireNonNull(moves.get(key)).target().orElseThrow());
-                engine.wake();
+                engine.loop().wake();
             }
         }
     }

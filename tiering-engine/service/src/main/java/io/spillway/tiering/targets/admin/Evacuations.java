@@ -195,10 +195,10 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
                     .filter(_ -> waits.stream().noneMatch(told -> told.startsWith("target " + name + ":")))
                     .ifPresent(_ -> waits.add("target " + name + " does not answer"));
         }
-        engine.directUploads().targets().find(to).flatMap(target -> accounts.stream()
+        engine.targets().find(to).flatMap(target -> accounts.stream()
                 .flatMap(account -> CopyVerifier.findObstacle(target, account).stream()).findFirst())
                 .ifPresent(waits::add);
-        engine.waitReason(to).ifPresent(budget -> waits
+        engine.runs().waitReason(to).ifPresent(budget -> waits
                 .add(budget.reason() + budget.until().map(until -> " until " + until).orElse("")));
         archived.filter(archive -> archive.restoring() > 0)
                 .ifPresent(archive -> waits.add("%,d restores from the archive class are under way%s".formatted(
@@ -241,7 +241,7 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
         targets.setEvacuation(target, Optional.of(evacuation));
 
         policies.updateEvacuationAlarms(engine.alarmBook());
-        engine.wake();
+        engine.loop().wake();
         return status(target, Optional.empty());
     }
 
@@ -251,5 +251,4 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
         targets.setEvacuation(target, Optional.empty());
         policies.updateEvacuationAlarms(engine.alarmBook());
     }
-
 }

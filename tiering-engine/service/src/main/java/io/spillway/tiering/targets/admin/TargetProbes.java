@@ -15,7 +15,7 @@ import io.spillway.cloud.api.probe.ProbeReport;
 import io.spillway.cloud.api.probe.ProbeStep;
 import io.spillway.cloud.api.probe.TargetProbe;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.engine.TargetChecks;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.targets.LineSpeeds;
 
@@ -25,7 +25,7 @@ public final class TargetProbes {
     private static final int MAX_PROBES = 16;
 
     private final TargetAdministration targets;
-    private final TieringEngine engine;
+    private final TargetChecks checks;
     private final LineSpeeds lines;
     /** Two measurements would share the line. */
     private final ReentrantLock measuring = new ReentrantLock();
@@ -36,10 +36,10 @@ public final class TargetProbes {
         }
     };
 
-    public TargetProbes(TargetAdministration targets, TieringEngine engine, LineSpeeds lines) {
+    public TargetProbes(TargetAdministration targets, TargetChecks checks, LineSpeeds lines) {
         this.lines = lines;
         this.targets = targets;
-        this.engine = engine;
+        this.checks = checks;
     }
 
     /**
@@ -81,9 +81,9 @@ public final class TargetProbes {
             }
             if (report.usable()) {
                 // Paused moves resume now instead of at the next health check.
-                engine.checkTargets();
+                checks.checkTargets();
             } else {
-                engine.scheduleTargetCheck();
+                checks.scheduleTargetCheck();
             }
             probe.report().complete(report);
         } catch (Exception e) {
