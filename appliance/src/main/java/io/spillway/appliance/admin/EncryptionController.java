@@ -72,7 +72,7 @@ public class EncryptionController {
     @Post("/recovery/checks")
     @Needs(Role.OPERATOR)
     RecoveryAnswer check(@Body Half half) throws IOException, TierException {
-        if (keys.recovery().isEmpty()) {
+        if (keys.recoveryKey().current().isEmpty()) {
             throw new TierException("there is no recovery key yet; it comes with the first encrypted target, or with:"
                     + " spillway key recovery rotate");
         }
@@ -114,13 +114,13 @@ public class EncryptionController {
     @Get("/recovery")
     @Needs(Role.VIEWER)
     RecoveryAnswer.Status status() {
-        return new RecoveryAnswer.Status(keys.recovery().isPresent(), keys.isRecoveryKeyChecked());
+        return new RecoveryAnswer.Status(keys.recoveryKey().current().isPresent(), keys.recoveryKey().isConfirmed());
     }
 
     private RecoveryAnswer toConfirmedAnswer(Changed<RecoveryPublicKey> confirmed) {
         return new RecoveryAnswer(null, true, confirmed.problems(),
                 AssessmentAnswer.of(assess(ProtectionClaims.KEY_CONFIRMED, confirmed).require(
-                        ProtectionClaims.KEY_IS_CURRENT, keys.isRecoveryKeyChecked(),
+                        ProtectionClaims.KEY_IS_CURRENT, keys.recoveryKey().isConfirmed(),
                         "the key was rotated meanwhile")));
     }
 

@@ -188,7 +188,7 @@ public final class NodeRestore {
                                 kept.recoveryKey().or(keys::key).map(RecoveryKey::publicHalf)));
             }
             AccountKeys own = AccountKeys.open(data, master, random, clock);
-            if (kept.recoveryKey().isPresent() && own.recovery().isEmpty()) {
+            if (kept.recoveryKey().isPresent() && own.recoveryKey().current().isEmpty()) {
                 // No target had a key for it to open, but the operator relies on it for later ones.
                 own.importRecoveredKeys(kept.recoveryKey().get(), List.of(), Map.of(), Optional.of(clock.instant()));
             }

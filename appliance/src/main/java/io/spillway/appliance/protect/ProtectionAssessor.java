@@ -72,8 +72,8 @@ record ProtectionAssessor(Targets targets, PolicyRegistry policies, AccountKeys 
                                         + "; if none is, run: spillway target take-over "
                                         + NamespaceName.local(member.name()))
                                 .distinct().toList())
-                .require(ProtectionClaims.RECOVERY_KEY, !needsKey || keys.isRecoveryKeyChecked(),
-                        keys.recovery().isPresent()
+                .require(ProtectionClaims.RECOVERY_KEY, !needsKey || keys.recoveryKey().isConfirmed(),
+                        keys.recoveryKey().current().isPresent()
                                 ? "a restore needs the recovery key, and no stored copy was checked; "
                                         + KeyCustody.REMEDY
                                 : "a restore needs a recovery key; make one: spillway key recovery rotate")

@@ -95,7 +95,8 @@ class RestoreAfterFailoverTest extends SharedTargetScenario {
     @Test
     void aRecoveryKeyThatWasRenewedBeforeTheFailoverOpensEverything() throws Exception {
         renewRecoveryKey(primary);
-        await(() -> secondary.routes().keys().recovery().equals(primary.routes().keys().recovery()));
+        await(() -> secondary.routes().keys().recoveryKey().current()
+                .equals(primary.routes().keys().recoveryKey().current()));
         failOver();
         backUp(secondary, "cold");
 

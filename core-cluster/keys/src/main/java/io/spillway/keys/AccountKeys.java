@@ -1,11 +1,8 @@
 package io.spillway.keys;
 
 import java.io.IOException;
-import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -15,11 +12,9 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -27,7 +22,6 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.encryption.EncryptionKey;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -35,8 +29,8 @@ import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.text.SmallFile;
 import io.spillway.cluster.datadirectory.PrivateFile;
 import io.spillway.cluster.datadirectory.SecretFiles;
-import io.spillway.cluster.directory.SealedSecret;
 import io.spillway.keys.RecoveryKey.RecoveryPublicKey;
+import io.spillway.keys.RecoveryKeyStore.RecoveryKeyState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,13 +42,10 @@ public final class AccountKeys {
     private static final Logger LOG = LoggerFactory.getLogger(AccountKeys.class);
     /** The owner of the key for data that belongs to no account. Its space prevents a clash with account names. */
     public static final String NAMESPACE_OWNER = "the namespace";
-    private static final String RECOVERY = "recovery";
-    private static final String RETIRED = "retired";
-    /** The owner suffix of server-side encryption keys. Keys without it encrypt data in targets. */
-    static final String SSE_OWNER_SUFFIX = "/sse";
 
     private final Path data;
-    private final Path folder;
+    private final KeyFolder folder;
+    private final RecoveryKeyStore recoveryKey;
     private final MasterKey master;
     private final SecureRandom random;
     private final InstantSource clock;
@@ -66,13 +57,7 @@ public final class AccountKeys {
     /** IDs that the other site has destroyed and this one never had. That site repeats them on demand. */
     private final Set<String> destroyedElsewhere = ConcurrentHashMap.newKeySet();
     private final List<Path> damaged = new CopyOnWriteArrayList<>();
-    private volatile Optional<RecoveryKeyState> recovery;
-    /** The public keys of earlier recovery keys, one per rotation. */
-    private volatile List<String> retired = List.of();
-    /** The namespace whose other site the recovery key came from; empty if it was made here. */
-    private volatile String adoptedIn = "";
     private volatile SupersededKeys superseded = SupersededKeys.NONE;
-    private volatile SavedCopy savedCopy = SavedCopy.NONE;
     private final KeyReplicator replicator;
     private volatile Optional<Peers.Service<KeyCalls>> rootKeyService = Optional.empty();
 
@@ -81,51 +66,15 @@ public final class AccountKeys {
         String create(String owner) throws IOException;
     }
 
-    /** Replicates this node's key files to the other nodes. */
-    @FunctionalInterface
-    public interface KeyReplicator {
-        /** @throws IOException if the files did not reach a majority */
-        void run() throws IOException;
-    }
-
-    /**
-     * An account key and its wrapped form for targets.
-     *
-     * @param recovery the public recovery key that wraps it
-     */
-    public record StoredKey(String owner, EncryptionKey key, RecoveryPublicKey recovery, String wrapped) {
-        boolean isSse() {
-            return owner.endsWith(SSE_OWNER_SUFFIX);
-        }
-
-        public String account() {
-            return isSse() ? owner.substring(0, owner.length() - SSE_OWNER_SUFFIX.length()) : owner;
-        }
-    }
-
-    /**
-     * The stored part of the recovery key; the operator keeps the private key.
-     *
-     * @param signing the secret that signs key backups
-     * @param confirmed when the operator proved possession of the private key
-     */
-    public record RecoveryKeyState(RecoveryPublicKey publicHalf, Secret signing, Instant made,
-            Optional<Instant> confirmed) {}
-
-    /** Where the file is to which a client wrote the current recovery key when it was made. */
-    public enum SavedCopy {
-        NONE, WITH_NODE, APART
-    }
-
     private AccountKeys(Path data, MasterKey master, KeyReplicator replicator, SecureRandom random,
             InstantSource clock) {
         this.replicator = replicator;
         this.data = data;
-        this.folder = data.resolve(SecretFiles.ACCOUNT_KEYS);
+        this.folder = new KeyFolder(data.resolve(SecretFiles.ACCOUNT_KEYS), master);
         this.master = master;
         this.random = random;
         this.clock = clock;
-        this.recovery = Optional.empty();
+        this.recoveryKey = new RecoveryKeyStore(folder, replicator, random, clock, this);
     }
 
     /** Reads the keys of a data directory. */
@@ -141,9 +90,9 @@ public final class AccountKeys {
     public static AccountKeys open(Path dataDirectory, MasterKey master, KeyReplicator replicator, SecureRandom random,
             InstantSource clock) throws IOException {
         AccountKeys keys = new AccountKeys(dataDirectory, master, replicator, random, clock);
-        if (Files.exists(keys.folder)) {
+        if (Files.exists(keys.folder.path())) {
             List<Path> files;
-            try (Stream<Path> all = Files.list(keys.folder)) {
+            try (Stream<Path> all = Files.list(keys.folder.path())) {
                 // Read tombstones first, so that a destroyed key is never loaded.
                 files = all
                         .sorted(Comparator.comparing(file -> !file.toString().endsWith(SecretFiles.TOMBSTONE_SUFFIX)))
@@ -170,16 +119,17 @@ public final class AccountKeys {
                 onShred.run();
             }
             keys.putAll(now.keys);
-            recovery = now.recovery;
-            retired = now.retired;
+            recoveryKey.reloadFrom(now.recoveryKey);
             superseded = now.superseded;
-            adoptedIn = now.adoptedIn;
-            savedCopy = now.savedCopy;
             damaged.clear();
             damaged.addAll(now.damaged);
         } catch (IOException e) {
             LOG.warn("the encryption keys that another node has changed cannot be read: {}", e.toString());
         }
+    }
+
+    public RecoveryKeyStore recoveryKey() {
+        return recoveryKey;
     }
 
     /** The key that seals these keys. */
@@ -200,74 +150,17 @@ public final class AccountKeys {
         } else if (name.endsWith(SecretFiles.KEY_SUFFIX) && destroyed.contains(id)) {
             Files.delete(file);
         } else if (name.endsWith(SecretFiles.KEY_SUFFIX)) {
-            Properties lines = readProperties(file);
-            String owner = lines.getProperty("owner", "");
-            RecoveryPublicKey wrappedFor = new RecoveryPublicKey(lines.getProperty("recovery", ""));
-            String wrapped = lines.getProperty("wrapped", "");
-            Secret secret = decrypt(lines.getProperty("sealed", ""), associatedData(id, owner, wrappedFor, wrapped));
-            keys.put(id, new StoredKey(owner, new EncryptionKey(id, HexFormat.of().parseHex(secret.reveal())),
-                    wrappedFor,
-                    wrapped));
+            keys.put(id, StoredKey.read(folder, id, file));
         } else if (name.equals(SupersededKeys.FILE)) {
             superseded = SupersededKeys.read(file);
-        } else if (name.equals(RECOVERY)) {
-            Properties lines = readProperties(file);
-            RecoveryPublicKey half = new RecoveryPublicKey(lines.getProperty("public", ""));
-            retired = words(lines.getProperty(RETIRED, ""));
-            adoptedIn = lines.getProperty("adopted", "");
-            savedCopy = SavedCopy.valueOf(lines.getProperty("saved", SavedCopy.NONE.name()));
-            recovery = Optional.of(new RecoveryKeyState(half, decrypt(lines.getProperty("signing", ""), RECOVERY + " "
-                    + half),
-                    Instant.parse(lines.getProperty("made", "")),
-                    Optional.ofNullable(lines.getProperty("confirmed")).map(Instant::parse)));
+        } else if (name.equals(RecoveryKeyStore.FILE)) {
+            recoveryKey.read(file);
         }
-    }
-
-    private static List<String> words(String line) {
-        return Stream.of(line.split(" ", -1)).filter(word -> !word.isEmpty()).toList();
-    }
-
-    private static Properties readProperties(Path file) throws IOException {
-        Properties lines = new Properties();
-        lines.load(new StringReader(SmallFile.readString(file)));
-        return lines;
-    }
-
-    private Secret decrypt(String sealed, String purpose) {
-        return master.open(new SealedSecret(HexFormat.of().parseHex(sealed)), purpose);
-    }
-
-    private String encrypt(Secret secret, String purpose) {
-        return HexFormat.of().formatHex(master.seal(secret, purpose).bytes());
-    }
-
-    /** Builds associated data from every field of the file, so that any corruption is detected. */
-    private static String associatedData(String id, String owner, RecoveryPublicKey wrappedFor, String wrapped) {
-        return String.join(" ", "encryption key", id, "of", owner, "for", wrappedFor.hex(), "as", wrapped);
-    }
-
-    /** Returns the public recovery key and its confirmation; empty until the first encrypted target is added. */
-    public Optional<RecoveryKeyState> recovery() {
-        return recovery;
-    }
-
-    public SavedCopy savedCopy() {
-        return savedCopy;
-    }
-
-    /** Returns whether an operator has shown a copy of the current recovery key. */
-    public boolean isRecoveryKeyChecked() {
-        return recovery.flatMap(RecoveryKeyState::confirmed).isPresent();
-    }
-
-    /** Whether a copy in a target is wrapped for a recovery key that the current one has replaced. */
-    public boolean isForRetiredKey(String copy) {
-        return retired.stream().anyMatch(half -> half.startsWith(copy.substring(copy.lastIndexOf('-') + 1)));
     }
 
     /** Whether objects are encrypted and only the master key opens the copies of their keys in targets. */
     public boolean dependsOnMasterKey() {
-        return recovery.isEmpty() && !keys.isEmpty() && keys.values().stream().allMatch(StoredKey::isSse);
+        return recoveryKey.current().isEmpty() && !keys.isEmpty() && keys.values().stream().allMatch(StoredKey::isSse);
     }
 
     public boolean hasCopiesInTargets() {
@@ -279,18 +172,8 @@ public final class AccountKeys {
      */
     public Optional<RecoveryKeyState> wrappingKey() {
         return dependsOnMasterKey() || keys.isEmpty() && !destroyed.isEmpty()
-                ? Optional.of(recoveryOrDerived())
-                : recovery;
-    }
-
-    /** The derived pair is never stored or confirmed, so it cannot displace a real recovery key or its copies. */
-    private RecoveryKeyState recoveryOrDerived() {
-        return recovery.orElseGet(() -> {
-            RecoveryKey derived = RecoveryKey.derivedFrom(master).getFirst();
-            return new RecoveryKeyState(derived.publicHalf(),
-                    new Secret(HexFormat.of().formatHex(derived.signingSecret())),
-                    Instant.EPOCH, Optional.empty());
-        });
+                ? Optional.of(recoveryKey.currentOrDerived())
+                : recoveryKey.current();
     }
 
     /** The account's keys for server-side encryption. Nodes and sites that begin at the same time each create one. */
@@ -306,118 +189,20 @@ public final class AccountKeys {
 
     /** Returns a key for server-side encryption that a majority of the nodes has, creating it if needed. */
     EncryptionKey replicatedSseKey(AccountName account) throws IOException {
-        String owner = account.value() + SSE_OWNER_SUFFIX;
+        String owner = account.value() + StoredKey.SSE_OWNER_SUFFIX;
         StoredKey key;
         synchronized (this) {
             key = keys.values().stream().filter(storedKey -> encryptsFor(owner, storedKey)).findAny().orElse(null);
             if (key == null) {
-                key = wrap(owner, EncryptionKey.create(random), recoveryOrDerived().publicHalf());
-                store(key);
+                key = StoredKey.wrap(owner, EncryptionKey.create(random), recoveryKey.currentOrDerived().publicHalf(),
+                        random);
+                key.write(folder);
                 keys.put(key.key().id(), key);
             }
         }
         // Replicate outside the lock, or two nodes that send each other a key would deadlock while reloading.
         replicator.run();
         return key.key();
-    }
-
-    /** Creates the recovery key if there is none. The returned private key is stored nowhere. */
-    public synchronized Optional<RecoveryKey> createRecoveryKeyIfAbsent() throws IOException {
-        return recovery.isPresent() ? Optional.empty() : Optional.of(rotateRecoveryKey());
-    }
-
-    /** Rotates the recovery key. The previous one keeps working until the new one is confirmed. */
-    public synchronized RecoveryKey rotateRecoveryKey() throws IOException {
-        RecoveryKey fresh = RecoveryKey.create(random);
-        saveRecoveryKey(fresh, Optional.empty());
-        return fresh;
-    }
-
-    /**
-     * Confirms the recovery key if the given public key matches, which ends reminders and allows the previous key to be
-     * retired.
-     */
-    public synchronized boolean confirmRecoveryKey(RecoveryPublicKey given) throws IOException {
-        Optional<RecoveryKeyState> right = recovery.filter(pair -> pair.publicHalf().equals(given));
-        if (right.isPresent()) {
-            saveRecoveryKey(new RecoveryKeyState(given, right.get().signing(), right.get().made(),
-                    Optional.of(clock.instant())));
-        }
-        return right.isPresent();
-    }
-
-    /** Records that the recovery key was written to a file. Returns false if the given key is not the current one. */
-    public synchronized boolean recordSavedCopy(RecoveryPublicKey given, SavedCopy place) throws IOException {
-        Optional<RecoveryKeyState> right = recovery.filter(pair -> pair.publicHalf().equals(given));
-        if (right.isPresent()) {
-            saveRecoveryKey(right.get(), adoptedIn, place);
-        }
-        return right.isPresent();
-    }
-
-    /** Returns whether {@link #supplyRecoveryKey} would take this key. A key that a rotation has replaced never returns. */
-    public boolean acceptsRecoveryKey(RecoveryKey given) {
-        return !retired.contains(given.publicHalf().hex()) && recovery
-                .filter(pair -> pair.confirmed().isPresent() && !pair.publicHalf().equals(given.publicHalf()))
-                .isEmpty();
-    }
-
-    /**
-     * Makes an operator's own key the confirmed recovery key. It replaces a key that nobody has confirmed.
-     *
-     * @return false if another key is confirmed already, or has replaced this one
-     */
-    public synchronized boolean supplyRecoveryKey(RecoveryKey given) throws IOException {
-        boolean accepted = acceptsRecoveryKey(given);
-        if (accepted && !confirmRecoveryKey(given.publicHalf())) {
-            saveRecoveryKey(given, Optional.of(clock.instant()));
-        }
-        return accepted;
-    }
-
-    private void saveRecoveryKey(RecoveryKey key, Optional<Instant> confirmed) throws IOException {
-        saveRecoveryKey(new RecoveryKeyState(key.publicHalf(),
-                new Secret(HexFormat.of().formatHex(key.signingSecret())), clock.instant(),
-                confirmed), "");
-    }
-
-    private void saveRecoveryKey(RecoveryKeyState pair) throws IOException {
-        saveRecoveryKey(pair, adoptedIn);
-    }
-
-    private void saveRecoveryKey(RecoveryKeyState pair, String adopted) throws IOException {
-        boolean same = recovery.filter(former -> former.publicHalf().equals(pair.publicHalf())).isPresent();
-        saveRecoveryKey(pair, adopted, same ? savedCopy : SavedCopy.NONE);
-    }
-
-    private void saveRecoveryKey(RecoveryKeyState pair, String adopted, SavedCopy saved) throws IOException {
-        List<String> replaced = Stream
-                .concat(retired.stream(), recovery.stream().map(former -> former.publicHalf().hex()))
-                .filter(half -> !half.equals(pair.publicHalf().hex())).toList();
-        makeFolder();
-        PrivateFile.write(folder.resolve(RECOVERY),
-                """
-                        # The public half of the recovery key: it wraps keys and opens none.
-                        public=%s
-                        signing=%s
-                        made=%s
-                        retired=%s
-                        adopted=%s
-                        %s""".formatted(pair.publicHalf(),
-                        encrypt(pair.signing(), RECOVERY + " " + pair.publicHalf()),
-                        pair.made(), String.join(" ", replaced), adopted,
-                        pair.confirmed().map(at -> "confirmed=" + at + "\n")
-                                .orElse(saved == SavedCopy.NONE ? "" : "saved=" + saved.name() + "\n")));
-        replicator.run();
-        recovery = Optional.of(pair);
-        retired = replaced;
-        adoptedIn = adopted;
-        savedCopy = saved;
-    }
-
-    private void makeFolder() throws IOException {
-        Files.createDirectories(folder,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
     /**
@@ -462,7 +247,7 @@ public final class AccountKeys {
                         && namespace.contains(storedKey.account()))
                 .map(storedKey -> storedKey.key().id()).toList();
         if (!ids.isEmpty()) {
-            superseded = superseded.with(ids, folder);
+            superseded = superseded.with(ids, folder.path());
             replicator.run();
         }
     }
@@ -472,7 +257,7 @@ public final class AccountKeys {
         List<String> ids = keys.values().stream().filter(storedKey -> storedKey.account().equals(account.value()))
                 .map(storedKey -> storedKey.key().id()).filter(this::isSuperseded).toList();
         if (!ids.isEmpty()) {
-            superseded = superseded.without(ids, folder);
+            superseded = superseded.without(ids, folder.path());
             replicator.run();
         }
     }
@@ -502,12 +287,10 @@ public final class AccountKeys {
      * change.
      */
     public synchronized void sealAgain() throws IOException {
-        if (recovery.isPresent()) {
-            saveRecoveryKey(recovery.get());
-        }
+        recoveryKey.sealAgain();
         for (StoredKey storedKey : List.copyOf(keys.values())) {
             // Without a recovery key, the former master key would still open the wrapped form in the file.
-            store(dependsOnMasterKey() ? rewrapIfNeeded(storedKey) : storedKey);
+            (dependsOnMasterKey() ? rewrapIfNeeded(storedKey) : storedKey).write(folder);
         }
     }
 
@@ -520,46 +303,21 @@ public final class AccountKeys {
     }
 
     private RecoveryPublicKey publicHalf(String owner) throws IOException {
-        if (owner.endsWith(SSE_OWNER_SUFFIX)) {
-            return recoveryOrDerived().publicHalf();
+        if (owner.endsWith(StoredKey.SSE_OWNER_SUFFIX)) {
+            return recoveryKey.currentOrDerived().publicHalf();
         }
-        return recovery.orElseThrow(() -> new IOException(
-                "this node has no recovery key, so nothing is encrypted; restore the folder " + folder
+        return recoveryKey.current().orElseThrow(() -> new IOException(
+                "this node has no recovery key, so nothing is encrypted; restore the folder " + folder.path()
                         + " if it was lost, or create a key: spillway key recovery rotate"))
                 .publicHalf();
     }
 
-    private StoredKey wrap(String owner, EncryptionKey key, RecoveryPublicKey current) {
-        String secret = HexFormat.of().formatHex(key.secret());
-        String wrapped = HexFormat.of().formatHex(
-                current.wrap((owner + "\n" + secret).getBytes(StandardCharsets.US_ASCII), key.id(), random));
-        return new StoredKey(owner, key, current, wrapped);
-    }
-
     private StoredKey storeAndReplicate(String owner, EncryptionKey key, RecoveryPublicKey current) throws IOException {
-        StoredKey storedKey = wrap(owner, key, current);
-        store(storedKey);
+        StoredKey storedKey = StoredKey.wrap(owner, key, current, random);
+        storedKey.write(folder);
         replicator.run();
         keys.put(key.id(), storedKey);
         return storedKey;
-    }
-
-    private void store(StoredKey storedKey) throws IOException {
-        String id = storedKey.key().id();
-        String purpose = associatedData(id, storedKey.owner(), storedKey.recovery(), storedKey.wrapped());
-        makeFolder();
-        PrivateFile.write(folder.resolve(id + SecretFiles.KEY_SUFFIX),
-                """
-                        # An encryption key, sealed with the master key. Never copy this file: "spillway account \
-                        shred" destroys it.
-                        owner=%s
-                        sealed=%s
-                        recovery=%s
-                        wrapped=%s
-                        """
-                        .formatted(storedKey.owner(),
-                                encrypt(new Secret(HexFormat.of().formatHex(storedKey.key().secret())), purpose),
-                                storedKey.recovery(), storedKey.wrapped()));
     }
 
     /** Whether a key is neither here nor known to be destroyed. */
@@ -647,22 +405,6 @@ public final class AccountKeys {
         return Set.copyOf(destroyed);
     }
 
-    /** Returns the public keys of earlier recovery keys. */
-    List<String> retiredRecoveryKeys() {
-        return retired;
-    }
-
-    /** Returns whether the recovery key came from the other site of this namespace. */
-    boolean isRecoveryKeyFrom(NamespaceName namespace) {
-        return namespace.value().equals(adoptedIn);
-    }
-
-    /** Makes the recovery key of a namespace's other site this site's too. */
-    synchronized void adoptRecoveryKey(RecoveryKeyState pair, NamespaceName namespace) throws IOException {
-        boolean same = recovery.filter(own -> own.publicHalf().equals(pair.publicHalf())).isPresent();
-        saveRecoveryKey(pair, same ? adoptedIn : namespace.value());
-    }
-
     /** Returns all keys as they are stored, without wrapping any again. */
     List<StoredKey> storedKeys() {
         return List.copyOf(keys.values());
@@ -689,9 +431,9 @@ public final class AccountKeys {
     public synchronized void importRecoveredKeys(RecoveryKey key, Collection<String> shredded,
             Map<EncryptionKey, String> owners, Optional<Instant> confirmed) throws IOException {
         RecoveryPublicKey current = key.publicHalf();
-        makeFolder();
+        folder.create();
         if (RecoveryKey.derivedFrom(master).stream().noneMatch(derived -> derived.publicHalf().equals(current))) {
-            saveRecoveryKey(key, confirmed);
+            recoveryKey.save(key, confirmed);
         }
         for (String id : shredded) {
             PrivateFile.write(folder.resolve(id + SecretFiles.TOMBSTONE_SUFFIX), "");

@@ -14,8 +14,8 @@ import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.encryption.EncryptionKey;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.NamespaceName;
-import io.spillway.keys.AccountKeys.RecoveryKeyState;
 import io.spillway.keys.RecoveryKey.RecoveryPublicKey;
+import io.spillway.keys.RecoveryKeyStore.RecoveryKeyState;
 
 /** Writes and reads the text in which two sites send each other their encryption keys. The text contains secrets. */
 public record SiteKeyExchange(AccountKeys keys) {
@@ -29,11 +29,11 @@ public record SiteKeyExchange(AccountKeys keys) {
     public String exportTargetKeys(Set<AccountName> accounts) {
         synchronized (keys) {
             List<String> lines = new ArrayList<>();
-            keys.recovery().ifPresent(pair -> lines.add(String.join(" ", RECOVERY, pair.publicHalf().hex(),
+            keys.recoveryKey().current().ifPresent(pair -> lines.add(String.join(" ", RECOVERY, pair.publicHalf().hex(),
                     pair.signing().reveal(), pair.made().toString(),
                     pair.confirmed().map(Instant::toString).orElse(UNCONFIRMED))));
-            if (!keys.retiredRecoveryKeys().isEmpty()) {
-                lines.add(RETIRED + " " + String.join(" ", keys.retiredRecoveryKeys()));
+            if (!keys.recoveryKey().retiredKeys().isEmpty()) {
+                lines.add(RETIRED + " " + String.join(" ", keys.recoveryKey().retiredKeys()));
             }
             return export(lines, accounts.stream().map(AccountName::value).collect(Collectors.toSet()));
         }
@@ -42,7 +42,7 @@ public record SiteKeyExchange(AccountKeys keys) {
     /** Exports these accounts' keys for server-side encryption, and the IDs of all destroyed keys. */
     public String exportSseKeys(Set<AccountName> accounts) {
         return export(new ArrayList<>(), accounts.stream()
-                .map(account -> account.value() + AccountKeys.SSE_OWNER_SUFFIX).collect(Collectors.toSet()));
+                .map(account -> account.value() + StoredKey.SSE_OWNER_SUFFIX).collect(Collectors.toSet()));
     }
 
     private String export(List<String> lines, Set<String> owners) {
@@ -66,18 +66,19 @@ public record SiteKeyExchange(AccountKeys keys) {
         List<List<String>> lines = text.lines().map(line -> List.of(line.split(" ", -1))).toList();
         synchronized (keys) {
             // The peer of one namespace must not replace a key that protects the others, unless the key was its own.
-            boolean renewed = (namespace.isDefault() || keys.isRecoveryKeyFrom(namespace)) && keys.recovery()
-                    .filter(own -> lines.stream()
-                            .anyMatch(words -> words.getFirst().equals(RETIRED)
-                                    && words.contains(own.publicHalf().hex())))
-                    .isPresent();
+            boolean renewed = (namespace.isDefault() || keys.recoveryKey().isFrom(namespace))
+                    && keys.recoveryKey().current()
+                            .filter(own -> lines.stream()
+                                    .anyMatch(words -> words.getFirst().equals(RETIRED)
+                                            && words.contains(own.publicHalf().hex())))
+                            .isPresent();
             for (List<String> words : lines) {
                 if (words.getFirst().equals(DESTROYED)) {
                     keys.followShred(words.get(1), accounts);
                 } else if (words.getFirst().equals(RECOVERY)) {
                     RecoveryKeyState theirs = parseRecoveryKey(words);
-                    if (renewed || keys.recovery().map(own -> confirms(theirs, own)).orElse(true)) {
-                        keys.adoptRecoveryKey(theirs, namespace);
+                    if (renewed || keys.recoveryKey().current().map(own -> confirms(theirs, own)).orElse(true)) {
+                        keys.recoveryKey().adopt(theirs, namespace);
                     }
                 } else if (words.getFirst().equals(KEY) && namespace.contains(words.get(3))) {
                     keys.addSiteKey(words.get(3),

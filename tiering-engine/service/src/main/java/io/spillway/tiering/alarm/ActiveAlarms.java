@@ -17,6 +17,7 @@ import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
 import io.spillway.keys.AccountKeys;
+import io.spillway.keys.RecoveryKeyStore.SavedCopy;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.status.ServiceAlarms;
 import io.spillway.tiering.status.TierStatistics;
@@ -105,8 +106,8 @@ public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, A
         String effect = waiting.isEmpty()
                 ? ""
                 : " Until then, local copies stay and offloads wait for target " + String.join(", ", waiting) + ".";
-        return keys.recovery().filter(recovery -> recovery.confirmed().isEmpty()
-                && (keys.savedCopy() == AccountKeys.SavedCopy.NONE || !waiting.isEmpty())).stream()
+        return keys.recoveryKey().current().filter(recovery -> recovery.confirmed().isEmpty()
+                && (keys.recoveryKey().savedCopy() == SavedCopy.NONE || !waiting.isEmpty())).stream()
                 .map(recovery -> new Alarm(AlarmKind.RECOVERY_KEY.of(),
                         "It has not been confirmed. If this node is lost, its encrypted objects are lost"
                                 + " without it." + effect + " Store it away from this site, and confirm that copy:"

@@ -68,7 +68,7 @@ public final class RestoreCheck {
      * Returns a value that changes whenever the keys in targets need updating, including by the other site's action.
      */
     Object keyStamp() {
-        return List.of(keys.recovery(), keys.destroyedAtEitherSite());
+        return List.of(keys.recoveryKey().current(), keys.destroyedAtEitherSite());
     }
 
     private Optional<String> findProblem(String target) throws ObjectStoreException {
@@ -77,7 +77,7 @@ public final class RestoreCheck {
                     "the key file " + keys.damagedFiles().getFirst()
                             + " is damaged, so its copy there cannot be verified");
         }
-        if (keys.recovery().isEmpty() && targets.anyEncrypted()) {
+        if (keys.recoveryKey().current().isEmpty() && targets.anyEncrypted()) {
             return Optional.of("the file of the recovery key is missing, so no copy of a key can be verified");
         }
         return engine.auditor().reports().stream().filter(report -> report.target().equals(target))

@@ -15,6 +15,7 @@ import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.keys.AccountKeys;
 import io.spillway.keys.RecoveryKey;
+import io.spillway.keys.RecoveryKeyStore.RecoveryKeyState;
 
 /**
  * Records that a restore from a target was rehearsed. A rehearsal may run on any machine and changes nothing outside
@@ -35,7 +36,7 @@ public record Rehearsals(ClusterId cluster, TargetRecords targets, AccountKeys k
 
     private String expectedReceipt(TargetRecord target) {
         return computeReceipt(cluster, target.fingerprint(),
-                keys.wrappingKey().map(AccountKeys.RecoveryKeyState::publicHalf));
+                keys.wrappingKey().map(RecoveryKeyState::publicHalf));
     }
 
     /** Stores a receipt, and returns false if it fits no target of the namespace under the current recovery key. */

@@ -31,6 +31,8 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.keys.AccountKeys;
+import io.spillway.keys.RecoveryKeyStore.RecoveryKeyState;
+import io.spillway.keys.StoredKey;
 import io.spillway.tier.backup.ClusterFolders;
 import io.spillway.tier.encryption.EncryptionKeys;
 import io.spillway.tier.encryption.KeyCustody;
@@ -53,7 +55,7 @@ public final class TargetKeys implements EncryptionKeys {
     private final Encryption encryption;
     private final Location location;
     /** The keys known to be in the target since the last full check, about one per account. */
-    private final Set<AccountKeys.StoredKey> uploaded = ConcurrentHashMap.newKeySet();
+    private final Set<StoredKey> uploaded = ConcurrentHashMap.newKeySet();
     private volatile long nextFullSync = System.nanoTime();
 
     /** Whether new bytes are encrypted; what was encrypted before can be read either way. */
@@ -100,10 +102,10 @@ public final class TargetKeys implements EncryptionKeys {
 
     /** Judges the copies of the recovery key for a target in this location. */
     public static KeyCustody custody(AccountKeys keys, Location location) {
-        if (keys.isRecoveryKeyChecked()) {
+        if (keys.recoveryKey().isConfirmed()) {
             return KeyCustody.CHECKED;
         }
-        boolean savedCopySuffices = switch (keys.savedCopy()) {
+        boolean savedCopySuffices = switch (keys.recoveryKey().savedCopy()) {
             case NONE -> false;
             case WITH_NODE -> location == Location.NODE_DISK;
             case APART -> location != Location.OFF_SITE;
@@ -123,7 +125,7 @@ public final class TargetKeys implements EncryptionKeys {
         if (System.nanoTime() - nextFullSync >= 0) {
             syncAllKeys();
         } else if (keys.wrappingKey().isPresent()) {
-            for (AccountKeys.StoredKey storedKey : keys.listKeys()) {
+            for (StoredKey storedKey : keys.listKeys()) {
                 uploadIfNeeded(storedKey);
             }
         }
@@ -134,7 +136,7 @@ public final class TargetKeys implements EncryptionKeys {
         if (encryption == Encryption.OFF) {
             return Optional.empty();
         }
-        AccountKeys.StoredKey storedKey = keys.keyFor(owner);
+        StoredKey storedKey = keys.keyFor(owner);
         uploadIfNeeded(storedKey);
         return Optional.of(storedKey.key());
     }
@@ -147,14 +149,14 @@ public final class TargetKeys implements EncryptionKeys {
 
     /** Even an unencrypted target needs the SSE keys before it receives objects or backups that depend on them. */
     private void uploadSseKeys(AccountName account) throws CloudException, IOException {
-        for (AccountKeys.StoredKey storedKey : keys.sseKeys(account)) {
+        for (StoredKey storedKey : keys.sseKeys(account)) {
             uploadIfNeeded(storedKey);
         }
     }
 
     @Override
     public List<ExactRef> wrappedKeysFor(AccountName account) throws CloudException {
-        List<AccountKeys.StoredKey> all;
+        List<StoredKey> all;
         try {
             all = keys.wrappingKey().isPresent() ? keys.listKeys() : List.of();
         } catch (IOException e) {
@@ -162,7 +164,7 @@ public final class TargetKeys implements EncryptionKeys {
                     String.valueOf(e.getMessage()), e);
         }
         List<ExactRef> needed = new ArrayList<>();
-        for (AccountKeys.StoredKey storedKey : all) {
+        for (StoredKey storedKey : all) {
             if (storedKey.account().equals(account.value()) || storedKey.owner().equals(AccountKeys.NAMESPACE_OWNER)) {
                 needed.addAll(listVersions(WrappedKey.folder(cluster, storedKey.key().id())));
             }
@@ -170,7 +172,7 @@ public final class TargetKeys implements EncryptionKeys {
         return needed;
     }
 
-    private void uploadIfNeeded(AccountKeys.StoredKey storedKey) throws CloudException, IOException {
+    private void uploadIfNeeded(StoredKey storedKey) throws CloudException, IOException {
         if (!uploaded.contains(storedKey)) {
             ownership.verify();
             uploadKey(storedKey);
@@ -193,13 +195,13 @@ public final class TargetKeys implements EncryptionKeys {
      */
     @Override
     public void syncAllKeys() throws CloudException, IOException {
-        Optional<AccountKeys.RecoveryKeyState> recovery = keys.wrappingKey();
+        Optional<RecoveryKeyState> recovery = keys.wrappingKey();
         if (recovery.isEmpty()) {
             return;
         }
         ownership.verify();
         uploaded.clear();
-        for (AccountKeys.StoredKey storedKey : keys.listKeys()) {
+        for (StoredKey storedKey : keys.listKeys()) {
             uploadKey(storedKey);
         }
         Set<String> destroyed = keys.destroyedIds();
@@ -221,7 +223,7 @@ public final class TargetKeys implements EncryptionKeys {
         for (ExactRef copy : keysOfFormerOwners()) {
             String id = WrappedKey.id(copy.key());
             if (gone.contains(id) || (recovery.get().confirmed().isPresent() && keys.find(id).isPresent()
-                    && keys.isForRetiredKey(copy.key().value()))) {
+                    && keys.recoveryKey().isForRetiredKey(copy.key().value()))) {
                 remove(copy);
             }
         }
@@ -284,8 +286,8 @@ public final class TargetKeys implements EncryptionKeys {
         return found;
     }
 
-    private void uploadKey(AccountKeys.StoredKey storedKey) throws CloudException, IOException {
-        AccountKeys.RecoveryKeyState recovery = keys.wrappingKey()
+    private void uploadKey(StoredKey storedKey) throws CloudException, IOException {
+        RecoveryKeyState recovery = keys.wrappingKey()
                 .filter(now -> now.publicHalf().equals(storedKey.recovery()))
                 .orElseThrow(
                         () -> new IOException("the recovery key was rotated during the upload, which will be retried"));
@@ -300,11 +302,11 @@ public final class TargetKeys implements EncryptionKeys {
     }
 
     /** The tombstone lets a restored node delete the key from targets that were offline when it was destroyed. */
-    private void writeTombstone(String id, AccountKeys.RecoveryKeyState recovery) throws CloudException, IOException {
+    private void writeTombstone(String id, RecoveryKeyState recovery) throws CloudException, IOException {
         put(new WrappedKey(id, recovery.publicHalf(), target, encryption, ""), recovery);
     }
 
-    private void put(WrappedKey copy, AccountKeys.RecoveryKeyState recovery) throws CloudException, IOException {
+    private void put(WrappedKey copy, RecoveryKeyState recovery) throws CloudException, IOException {
         CloudSource bytes = new BytesSource(copy.encode(HexFormat.of().parseHex(recovery.signing().reveal())));
         CloudKey name = copy.name(cluster);
         if (listVersions(name.value()).stream().findFirst().filter(newest -> matchesStored(newest, bytes)).isEmpty()) {
@@ -328,7 +330,7 @@ public final class TargetKeys implements EncryptionKeys {
     public void remove(String id) throws CloudException, IOException {
         ownership.verify();
         deleteKeyFiles(id, listAllKeyFiles());
-        Optional<AccountKeys.RecoveryKeyState> recovery = keys.wrappingKey();
+        Optional<RecoveryKeyState> recovery = keys.wrappingKey();
         if (recovery.isPresent()) {
             writeTombstone(id, recovery.get());
         }

@@ -540,7 +540,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
     public void checkKeys(AlarmBook alarms) {
         keys.damagedFiles().forEach(file -> alarms.raise(AlarmKind.ENCRYPTION_KEY.of(file.getFileName()),
                 file + " is damaged, and what is encrypted with it cannot be read; put back a good copy and restart"));
-        if (keys.recovery().isEmpty() && anyEncrypted()) {
+        if (keys.recoveryKey().current().isEmpty() && anyEncrypted()) {
             alarms.raise(AlarmKind.RECOVERY_KEY.of(),
                     "its file is missing, so nothing moves to encrypted targets; put back the folder "
                             + SecretFiles.ACCOUNT_KEYS

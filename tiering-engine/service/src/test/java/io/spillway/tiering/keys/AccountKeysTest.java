@@ -30,6 +30,7 @@ import io.spillway.keys.AccountKeys;
 import io.spillway.keys.MasterKey;
 import io.spillway.keys.MasterKeySource;
 import io.spillway.keys.RecoveryKey;
+import io.spillway.keys.RecoveryKeyStore.SavedCopy;
 import io.spillway.tier.encryption.KeyCustody;
 import io.spillway.tier.targets.OwnershipCheck;
 import io.spillway.tiering.keys.RecoveredKeys.MissingKeyPolicy;
@@ -63,24 +64,24 @@ class AccountKeysTest {
 
     @Test
     void aSavedKeyCountsOnlyForTargetsThatItWouldOutlastAndNotAfterARotation() throws IOException {
-        RecoveryKey made = keys.rotateRecoveryKey();
+        RecoveryKey made = keys.recoveryKey().rotate();
         assertThat(custodyByLocation(keys)).containsOnly(KeyCustody.UNCONFIRMED);
 
-        assertThat(keys.recordSavedCopy(made.publicHalf(), AccountKeys.SavedCopy.WITH_NODE)).isTrue();
+        assertThat(keys.recoveryKey().recordSavedCopy(made.publicHalf(), SavedCopy.WITH_NODE)).isTrue();
         assertThat(custodyByLocation(openKeys())).containsExactly(KeyCustody.SAVED, KeyCustody.UNCONFIRMED,
                 KeyCustody.UNCONFIRMED);
-        assertThat(keys.recordSavedCopy(made.publicHalf(), AccountKeys.SavedCopy.APART)).isTrue();
+        assertThat(keys.recoveryKey().recordSavedCopy(made.publicHalf(), SavedCopy.APART)).isTrue();
         keys.sealAgain();
         assertThat(custodyByLocation(openKeys())).containsExactly(KeyCustody.SAVED, KeyCustody.SAVED,
                 KeyCustody.UNCONFIRMED);
 
-        RecoveryKey next = keys.rotateRecoveryKey();
-        assertThat(keys.recordSavedCopy(made.publicHalf(), AccountKeys.SavedCopy.APART)).isFalse();
+        RecoveryKey next = keys.recoveryKey().rotate();
+        assertThat(keys.recoveryKey().recordSavedCopy(made.publicHalf(), SavedCopy.APART)).isFalse();
         assertThat(custodyByLocation(openKeys())).containsOnly(KeyCustody.UNCONFIRMED);
-        assertThat(keys.supplyRecoveryKey(made)).as("a key that was rotated out does not return").isFalse();
-        assertThat(keys.supplyRecoveryKey(RecoveryKey.create(new SecureRandom()))).isTrue();
+        assertThat(keys.recoveryKey().supply(made)).as("a key that was rotated out does not return").isFalse();
+        assertThat(keys.recoveryKey().supply(RecoveryKey.create(new SecureRandom()))).isTrue();
         assertThat(custodyByLocation(openKeys())).containsOnly(KeyCustody.CHECKED);
-        assertThat(keys.supplyRecoveryKey(next)).as("a confirmed key is not replaced").isFalse();
+        assertThat(keys.recoveryKey().supply(next)).as("a confirmed key is not replaced").isFalse();
     }
 
     private static List<KeyCustody> custodyByLocation(AccountKeys keys) {
@@ -128,8 +129,8 @@ class AccountKeysTest {
 
     @Test
     void aKeyStaysTheSameAndTheRecoveryKeyOpensItsCopy() throws Exception {
-        RecoveryKey recovery = keys.createRecoveryKeyIfAbsent().orElseThrow();
-        assertThat(keys.createRecoveryKeyIfAbsent()).as("shown once").isEmpty();
+        RecoveryKey recovery = keys.recoveryKey().createIfAbsent().orElseThrow();
+        assertThat(keys.recoveryKey().createIfAbsent()).as("shown once").isEmpty();
         EncryptionKey alice = targetKeys().keyForAccount(ALICE).orElseThrow();
         EncryptionKey namespace = targetKeys().keyForNamespace().orElseThrow();
 
@@ -147,7 +148,7 @@ class AccountKeysTest {
 
     @Test
     void withoutTheRightRecoveryKeyNothingIsOpened() throws Exception {
-        keys.createRecoveryKeyIfAbsent();
+        keys.recoveryKey().createIfAbsent();
         targetKeys().keyForAccount(ALICE);
 
         assertThatExceptionOfType(CredentialsException.class)
@@ -161,7 +162,7 @@ class AccountKeysTest {
 
     @Test
     void aDamagedFileIsToldAndItsCopyInTheTargetStays() throws Exception {
-        RecoveryKey recovery = keys.createRecoveryKeyIfAbsent().orElseThrow();
+        RecoveryKey recovery = keys.recoveryKey().createIfAbsent().orElseThrow();
         EncryptionKey alice = targetKeys().keyForAccount(ALICE).orElseThrow();
         EncryptionKey bob = targetKeys().keyForAccount(BOB).orElseThrow();
         Path file = folder.resolve(SecretFiles.ACCOUNT_KEYS).resolve(alice.id() + ".key");
@@ -173,9 +174,9 @@ class AccountKeysTest {
         assertThat(keys.damagedFiles()).containsExactly(file);
         assertThat(targetKeys().find(alice.id())).isEmpty();
         assertThat(targetKeys().find(bob.id())).isPresent();
-        RecoveryKey fresh = keys.rotateRecoveryKey();
+        RecoveryKey fresh = keys.recoveryKey().rotate();
         targetKeys().syncAllKeys();
-        assertThat(keys.confirmRecoveryKey(fresh.publicHalf())).isTrue();
+        assertThat(keys.recoveryKey().confirm(fresh.publicHalf())).isTrue();
         targetKeys().syncAllKeys();
         assertThat(recover(recovery).find(alice.id())).as("all that is left of the key").isPresent();
         Files.writeString(file, good);
@@ -185,7 +186,7 @@ class AccountKeysTest {
     /** So that a restore from there can read what is in others. */
     @Test
     void aPlainTargetGetsCopiesOfTheKeysToo() throws Exception {
-        RecoveryKey recovery = keys.createRecoveryKeyIfAbsent().orElseThrow();
+        RecoveryKey recovery = keys.recoveryKey().createIfAbsent().orElseThrow();
         Path other = Files.createDirectory(folder.resolve("other"));
         EncryptionKey alice = new TargetKeys(keys,
                 new DirectoryCloudStore(new DirectoryTarget(other, DirectoryCloudStore.initializeTarget(other), "")),
@@ -208,20 +209,20 @@ class AccountKeysTest {
 
     @Test
     void theFormerRecoveryKeyWorksUntilTheNewOneIsConfirmed() throws Exception {
-        RecoveryKey former = keys.createRecoveryKeyIfAbsent().orElseThrow();
+        RecoveryKey former = keys.recoveryKey().createIfAbsent().orElseThrow();
         EncryptionKey alice = targetKeys().keyForAccount(ALICE).orElseThrow();
-        assertThat(keys.confirmRecoveryKey(former.publicHalf())).isTrue();
-        assertThat(openKeys().recovery().orElseThrow().confirmed()).isPresent();
+        assertThat(keys.recoveryKey().confirm(former.publicHalf())).isTrue();
+        assertThat(openKeys().recoveryKey().current().orElseThrow().confirmed()).isPresent();
 
-        RecoveryKey fresh = keys.rotateRecoveryKey();
+        RecoveryKey fresh = keys.recoveryKey().rotate();
 
         assertThat(recover(former).find(alice.id())).as("nothing has reached the target yet").isPresent();
         targetKeys().syncAllKeys();
         assertThat(recover(former).find(alice.id())).isPresent();
         assertThat(recover(fresh).find(alice.id()).orElseThrow().secret()).isEqualTo(alice.secret());
-        assertThat(keys.confirmRecoveryKey(former.publicHalf())).isFalse();
+        assertThat(keys.recoveryKey().confirm(former.publicHalf())).isFalse();
 
-        assertThat(keys.confirmRecoveryKey(fresh.publicHalf())).isTrue();
+        assertThat(keys.recoveryKey().confirm(fresh.publicHalf())).isTrue();
         targetKeys().syncAllKeys();
 
         assertThat(recover(fresh).find(alice.id())).isPresent();
@@ -230,7 +231,7 @@ class AccountKeysTest {
 
     @Test
     void copiesThatSomebodyRemovedComeBackWithTheNextBackup() throws Exception {
-        RecoveryKey recovery = keys.createRecoveryKeyIfAbsent().orElseThrow();
+        RecoveryKey recovery = keys.recoveryKey().createIfAbsent().orElseThrow();
         TargetKeys there = targetKeys();
         EncryptionKey alice = there.keyForAccount(ALICE).orElseThrow();
         removeCopies();
@@ -243,7 +244,7 @@ class AccountKeysTest {
     /** The public half stands in the bucket, so anybody who may write there could wrap a key with it. */
     @Test
     void aKeyThatSomebodyPlantedIsNotTakenOver() throws Exception {
-        RecoveryKey recovery = keys.createRecoveryKeyIfAbsent().orElseThrow();
+        RecoveryKey recovery = keys.recoveryKey().createIfAbsent().orElseThrow();
         EncryptionKey alice = targetKeys().keyForAccount(ALICE).orElseThrow();
         EncryptionKey planted = new EncryptionKey("0".repeat(32), new byte[32]);
         byte[] wrapped = recovery.publicHalf().wrap(
@@ -262,7 +263,7 @@ class AccountKeysTest {
 
     @Test
     void theCopiesOfAPlainTargetDoNotPassInAnEncryptedOne() throws Exception {
-        RecoveryKey recovery = keys.createRecoveryKeyIfAbsent().orElseThrow();
+        RecoveryKey recovery = keys.recoveryKey().createIfAbsent().orElseThrow();
         targetKeys().keyForAccount(ALICE);
         assertThat(recover(recovery).isKnownToBePlain()).isFalse();
 
@@ -276,7 +277,7 @@ class AccountKeysTest {
 
     @Test
     void aNodeThatIsRestoredKnowsWhatWasDestroyedAndTellsATargetThatWasAway(@TempDir Path again) throws Exception {
-        RecoveryKey recovery = keys.createRecoveryKeyIfAbsent().orElseThrow();
+        RecoveryKey recovery = keys.recoveryKey().createIfAbsent().orElseThrow();
         Path other = Files.createDirectory(folder.resolve("other"));
         var away = new DirectoryCloudStore(new DirectoryTarget(other, DirectoryCloudStore.initializeTarget(other), ""));
         String alice = new TargetKeys(keys, away, OURS, CLUSTER, "away", Encryption.ON, TargetKeys.Location.OFF_SITE)
@@ -305,12 +306,12 @@ class AccountKeysTest {
 
     @Test
     void aNodeThatWasReplacedChangesNoKeys() throws Exception {
-        RecoveryKey recovery = keys.createRecoveryKeyIfAbsent().orElseThrow();
+        RecoveryKey recovery = keys.recoveryKey().createIfAbsent().orElseThrow();
         targetKeys().keyForAccount(ALICE);
         TargetKeys fenced = new TargetKeys(keys, store, () -> {
             throw new CloudException.Refused("using it", "another node has taken it over");
         }, CLUSTER, "cold", Encryption.ON, TargetKeys.Location.OFF_SITE);
-        keys.rotateRecoveryKey();
+        keys.recoveryKey().rotate();
 
         assertThatExceptionOfType(CloudException.Refused.class).isThrownBy(() -> fenced.keyForAccount(ALICE));
         assertThatExceptionOfType(CloudException.Refused.class).isThrownBy(fenced::keyForNamespace);
@@ -320,7 +321,7 @@ class AccountKeysTest {
 
     @Test
     void aDestroyedKeyIsNowhereEvenAfterAPowerCut() throws Exception {
-        RecoveryKey recovery = keys.createRecoveryKeyIfAbsent().orElseThrow();
+        RecoveryKey recovery = keys.recoveryKey().createIfAbsent().orElseThrow();
         EncryptionKey alice = targetKeys().keyForAccount(ALICE).orElseThrow();
         targetKeys().keyForAccount(BOB);
         Path file = folder.resolve(SecretFiles.ACCOUNT_KEYS).resolve(alice.id() + ".key");

@@ -30,6 +30,7 @@ import io.spillway.keys.AccountKeys;
 import io.spillway.keys.MasterKey;
 import io.spillway.keys.MasterKeyRotation;
 import io.spillway.keys.MasterKeySource;
+import io.spillway.keys.StoredKey;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -162,7 +163,7 @@ class MasterKeyRotationTest {
         accessKeys.add(FIRST, Optional.empty());
         accessKeys.add(SECOND, Optional.empty());
         targets.put(COLD);
-        accounts.createRecoveryKeyIfAbsent();
+        accounts.recoveryKey().createIfAbsent();
         accounts.keyFor(ALICE.value());
         accounts.keyFor(AccountKeys.NAMESPACE_OWNER);
     }
@@ -193,13 +194,13 @@ class MasterKeyRotationTest {
         open();
     }
 
-    private void requireEverything(AccountKeys.StoredKey alice) throws IOException {
+    private void requireEverything(StoredKey alice) throws IOException {
         assertThat(accessKeys.find("AK1")).contains(FIRST);
         assertThat(accessKeys.find("AK2")).contains(SECOND);
         assertThat(targets.find("cold")).contains(COLD);
         assertThat(accounts.damagedFiles()).isEmpty();
         assertThat(accounts.keyFor(ALICE.value()).key().secret()).isEqualTo(alice.key().secret());
-        assertThat(accounts.recovery().orElseThrow().publicHalf()).isEqualTo(alice.recovery());
+        assertThat(accounts.recoveryKey().current().orElseThrow().publicHalf()).isEqualTo(alice.recovery());
     }
 
     private void requireThatNothingOpensWith(Path former) throws IOException {
@@ -216,7 +217,7 @@ class MasterKeyRotationTest {
 
     @Test
     void aPowerCutAtAnyStepLeavesANodeThatOpensEverythingAndGoesOn() throws Exception {
-        AccountKeys.StoredKey alice = accounts.keyFor(ALICE.value());
+        StoredKey alice = accounts.keyFor(ALICE.value());
         Path former = folder.resolve("former");
         int steps = 0;
         boolean whole = false;
@@ -248,7 +249,7 @@ class MasterKeyRotationTest {
     /** Between the last secret and the end, and with a file that was not renamed yet. */
     @Test
     void aPowerCutBeforeTheFormerKeyGoesIsMadeGoodToo() throws Exception {
-        AccountKeys.StoredKey alice = accounts.keyFor(ALICE.value());
+        StoredKey alice = accounts.keyFor(ALICE.value());
         master.rotate();
         accessKeys.reseal();
         Files.write(folder.resolve("master.key.new"), new byte[5]);
@@ -278,7 +279,7 @@ class MasterKeyRotationTest {
 
     @Test
     void theFormerKeyStaysWhileAFileIsDamagedThatOnlyItOpens() throws Exception {
-        AccountKeys.StoredKey alice = accounts.keyFor(ALICE.value());
+        StoredKey alice = accounts.keyFor(ALICE.value());
         Path key = folder.resolve(SecretFiles.ACCOUNT_KEYS).resolve(alice.key().id() + ".key");
         String good = Files.readString(key);
         Files.writeString(key, good.replaceFirst("wrapped=.", "wrapped=z"));
@@ -301,7 +302,7 @@ class MasterKeyRotationTest {
         OtherNode other = new OtherNode();
         others = other;
         restart();
-        AccountKeys.StoredKey alice = accounts.keyFor(ALICE.value());
+        StoredKey alice = accounts.keyFor(ALICE.value());
         other.copy();
         Path former = folder.resolve("former");
         boolean whole = false;

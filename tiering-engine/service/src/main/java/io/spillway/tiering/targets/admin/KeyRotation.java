@@ -68,7 +68,7 @@ public final class KeyRotation {
      * somebody has confirmed the new one. No data is written again.
      */
     public synchronized Changed<RecoveryKey> rotateRecoveryKey() throws IOException {
-        RecoveryKey fresh = keys.rotateRecoveryKey();
+        RecoveryKey fresh = keys.recoveryKey().rotate();
         return new Changed<>(fresh, applyToOwnTargets(TargetKeys::syncAllKeys,
                 "target %s has no keys for the new recovery key yet: %s"));
     }
@@ -79,7 +79,7 @@ public final class KeyRotation {
      * @return empty if the given key is not the current one
      */
     public synchronized Optional<Changed<RecoveryPublicKey>> confirm(RecoveryPublicKey half) throws IOException {
-        return keys.confirmRecoveryKey(half)
+        return keys.recoveryKey().confirm(half)
                 ? Optional.of(new Changed<>(half, applyToOwnTargets(KeyRotation::retireFormerKey,
                         "target %s may still have keys for a former recovery key: %s")))
                 : Optional.empty();
@@ -92,18 +92,18 @@ public final class KeyRotation {
      */
     public synchronized Changed<RecoveryPublicKey> supply(RecoveryKey given) throws IOException, TierException {
         requireAcceptable(given);
-        boolean _ = keys.supplyRecoveryKey(given);
+        boolean _ = keys.recoveryKey().supply(given);
         return confirm(given.publicHalf()).orElseThrow(() -> new IOException("the recovery key changed meanwhile"));
     }
 
     /** Returns whether this key is the current one, and is confirmed. */
     public boolean isConfirmed(RecoveryKey given) {
-        return keys.isRecoveryKeyChecked() && keys.acceptsRecoveryKey(given);
+        return keys.recoveryKey().isConfirmed() && keys.recoveryKey().accepts(given);
     }
 
     /** Refuses a key that {@link #supply} would refuse. */
     public void requireAcceptable(RecoveryKey given) throws TierException {
-        if (!keys.acceptsRecoveryKey(given)) {
+        if (!keys.recoveryKey().accepts(given)) {
             throw new TierException("the appliance has another recovery key, which is confirmed or newer;"
                     + " give that one, or"
                     + " first run: spillway key recovery rotate").forOption("recovery-key");

@@ -33,6 +33,7 @@ import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.keys.AccountKeys;
 import io.spillway.keys.RecoveryKey;
+import io.spillway.keys.RecoveryKeyStore.SavedCopy;
 import io.spillway.line.Line;
 import io.spillway.policy.language.Suggestion;
 import io.spillway.tier.encryption.KeyCustody;
@@ -229,9 +230,9 @@ public final class TargetAdministration {
      */
     public void recordSavedKey(RecoveryKey.RecoveryPublicKey key, FileSystemId file)
             throws TierException, IOException {
-        if (!keys.recordSavedCopy(key, providers.isLostWithNode(file)
-                ? AccountKeys.SavedCopy.WITH_NODE
-                : AccountKeys.SavedCopy.APART)) {
+        if (!keys.recoveryKey().recordSavedCopy(key, providers.isLostWithNode(file)
+                ? SavedCopy.WITH_NODE
+                : SavedCopy.APART)) {
             throw new TierException("the saved key is not the newest recovery key; run: spillway key recovery rotate");
         }
     }

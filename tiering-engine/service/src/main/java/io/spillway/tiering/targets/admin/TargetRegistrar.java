@@ -176,7 +176,7 @@ final class TargetRegistrar {
                     request.credentials());
             // What the other site has encrypted is read with its keys.
             Optional<RecoveryKey> recovery = encryption == Encryption.ON && !readOnly
-                    ? keys.createRecoveryKeyIfAbsent()
+                    ? keys.recoveryKey().createIfAbsent()
                     : Optional.empty();
             records.put(record);
             open.recordOwner(record.name(), owner);
