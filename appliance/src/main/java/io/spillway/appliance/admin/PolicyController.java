@@ -197,7 +197,7 @@ public class PolicyController {
                     lifecycle.xml() == null ? "" : lifecycle.xml(),
                     lifecycle.policy() == null ? "lifecycle" : lifecycle.policy(),
                     lifecycle.buckets() == null ? List.of("*") : lifecycle.buckets(),
-                    name -> NamespaceName.local(policies.targetFor(RequestNamespace.current(), name)));
+                    name -> NamespaceName.local(policies.targets().targetFor(RequestNamespace.current(), name)));
             return new PolicyAnswer.Written(converted.text(), converted.leftOut());
         } catch (LifecycleConversion.NoLifecycleException e) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, String.valueOf(e.getMessage()));
@@ -331,7 +331,7 @@ public class PolicyController {
         Scope scope = policy.applies();
         try {
             return Stream
-                    .concat(Stream.concat(policies.evacuationWarnings(policy).stream(),
+                    .concat(Stream.concat(policies.targets().evacuationWarnings(policy).stream(),
                             engine.spending().describeUnpriced(policy).stream()),
                             GovernedContainers.unmatchedPatterns(engine.directory().candidates(), scope).stream()
                                     .map(glob -> "account " + scope.account() + " has no bucket " + glob

@@ -53,7 +53,7 @@ public class SuggestionController {
     SuggestionAnswer suggest(@QueryValue String bucket, @Nullable @QueryValue String target)
             throws ObjectStoreException, TierException {
         Candidates.ContainerEntry entry = recalls.bucket(RequestNamespace.qualifyBucket(bucket));
-        List<String> targets = policies.destinations(RequestNamespace.current());
+        List<String> targets = policies.targets().destinations(RequestNamespace.current());
         String to = targets.stream().filter(name -> target == null || name.equals(NamespaceName.local(target)))
                 .findFirst()
                 .orElseThrow(() -> new TierException(targets.isEmpty()
@@ -84,7 +84,7 @@ public class SuggestionController {
                             + " holds no data to judge by; upload or import some first"));
         }
         var suggestions = Suggestions.of(report, unusedName(bucket.name().localName()), bucket, target,
-                policies.isArchive(RequestNamespace.qualify(target)));
+                policies.targets().isArchive(RequestNamespace.qualify(target)));
         List<String> reasons = new ArrayList<>(suggestions.reasons());
         policies.governingPolicy(bucket.account().value(), bucket.name().value())
                 .ifPresent(own -> reasons.add("The bucket already has policy "

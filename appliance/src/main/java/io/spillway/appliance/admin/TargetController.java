@@ -49,6 +49,7 @@ import io.spillway.tiering.TierException;
 import io.spillway.tiering.backup.BackupScheduler;
 import io.spillway.tiering.cost.price.PriceCatalog;
 import io.spillway.tiering.keys.TargetKeys;
+import io.spillway.tiering.policy.PolicyAlarms;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.targets.LineSpeeds;
 import io.spillway.tiering.targets.OpenTargets;
@@ -198,7 +199,7 @@ public class TargetController {
         prices.entered().delete(RequestNamespace.qualify(name));
         // The target check clears the removed target's alarms.
         engine.targetChecks().scheduleTargetCheck();
-        policies.updateEvacuationAlarms(engine.alarmBook());
+        new PolicyAlarms(policies, engine.alarmBook()).updateEvacuationAlarms();
     }
 
     /** Buckets that have objects under compliance retention in a target which does not lock them. */

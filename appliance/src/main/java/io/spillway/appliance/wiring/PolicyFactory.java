@@ -27,6 +27,7 @@ import io.spillway.tiering.cost.price.PriceCatalog;
 import io.spillway.tiering.cost.price.PriceContract;
 import io.spillway.tiering.cost.promise.Promises;
 import io.spillway.tiering.insights.Insights;
+import io.spillway.tiering.policy.PolicyAlarms;
 import io.spillway.tiering.policy.PolicyPlans;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.policy.PolicyScheduler;
@@ -86,7 +87,7 @@ final class PolicyFactory {
             PriceContract contract, AlarmBook alarms, ClusterMembership membership) {
         contract.alarm().ifPresent(alarm -> alarms.raise(AlarmKind.PRICES.of(), alarm));
         policies.frozen().forEach((policy, why) -> alarms.raise(AlarmKind.POLICY_FROZEN.of(policy), why));
-        policies.updateEvacuationAlarms(alarms);
+        new PolicyAlarms(policies, alarms).updateEvacuationAlarms();
         var scheduler = shutdown.add("policy scheduler",
                 new PolicyScheduler(engine, policies, records, clock, directory::isLeader,
                         new PendingReads(membership)::flushAllNodes));

@@ -21,8 +21,8 @@ public record TargetClasses(PolicyRegistry policies, TieringEngine engine, Recal
 
     @Override
     public Destination destination(AccountName account, String storageClass) {
-        return policies.targetOf(account.namespace(), storageClass)
-                .<Destination>map(target -> policies.isOpenTo(account.value(), target)
+        return policies.targets().targetOf(account.namespace(), storageClass)
+                .<Destination>map(target -> policies.targets().isOpenTo(account.value(), target)
                         ? new Destination.Open()
                         : new Destination.Closed(target))
                 .orElseGet(Destination.Missing::new);
@@ -30,7 +30,8 @@ public record TargetClasses(PolicyRegistry policies, TieringEngine engine, Recal
 
     @Override
     public boolean acceptsObjects(NamespaceName namespace, String storageClass) {
-        return policies.targetOf(namespace, storageClass).filter(engine.targets()::acceptsObjects).isPresent();
+        return policies.targets().targetOf(namespace, storageClass).filter(engine.targets()::acceptsObjects)
+                .isPresent();
     }
 
     @Override
@@ -47,7 +48,7 @@ public record TargetClasses(PolicyRegistry policies, TieringEngine engine, Recal
         } else {
             engine.requestedMoves().plan(recalls.bucket(version.container()), version.key(),
                     version.version().orElseThrow(),
-                    policies.targetFor(version.container().namespace(), storageClass));
+                    policies.targets().targetFor(version.container().namespace(), storageClass));
         }
     }
 }

@@ -83,8 +83,8 @@ class BucketLifecyclesTest {
         node.supplyRecoveryKey();
         tier().targets().add(new TargetRequest("shelf", "directory",
                 Map.of("path", folder.resolve("target").toString(), "class", "GLACIER_IR"), Map.of()));
-        assertThat(tier().policies().targetOf(NamespaceName.DEFAULT, "GLACIER_IR")).contains("shelf");
-        assertThat(tier().policies().targetOf(NamespaceName.DEFAULT, "STANDARD_IA")).isEmpty();
+        assertThat(tier().policies().targets().targetOf(NamespaceName.DEFAULT, "GLACIER_IR")).contains("shelf");
+        assertThat(tier().policies().targets().targetOf(NamespaceName.DEFAULT, "STANDARD_IA")).isEmpty();
     }
 
     @Test

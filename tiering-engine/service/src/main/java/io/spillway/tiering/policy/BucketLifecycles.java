@@ -209,7 +209,7 @@ public final class BucketLifecycles {
         }
         Optional<PolicyVersion> beside = policies.governingPolicy(bucket.account().value(), bucket.name().value());
         String besides = beside.map(version -> version.policy().name() + " " + version.number()).orElse("");
-        Set<String> closed = policies.targetsDeniedTo(bucket.account().value());
+        Set<String> closed = policies.targets().targetsDeniedTo(bucket.account().value());
         Instant midnight = LifecyclePolicy.midnight(now);
         Compiled known = compiled.getIfPresent(bucket.ref());
         if (known == null || known.change != stored.get().change() || !known.beside.equals(besides)
@@ -229,7 +229,8 @@ public final class BucketLifecycles {
         Lifecycle lifecycle = whole.withoutTransitionsTo(closed);
         return LifecyclePolicy.of(lifecycle, stored.smallObjects(), PREFIX + bucket.name(),
                 new Scope(bucket.account().value(), List.of(new Glob(bucket.name().localName()))),
-                beside.map(PolicyVersion::policy), name -> policies.targetFor(bucket.name().namespace(), name),
+                beside.map(PolicyVersion::policy),
+                name -> policies.targets().targetFor(bucket.name().namespace(), name),
                 midnight)
                 .map(policy -> new PolicyVersion(policy, versionNumber(stored.change() + " "
                         + lifecycle.countDatesReached(midnight) + " "
@@ -240,15 +241,15 @@ public final class BucketLifecycles {
     /** Returns the lifecycle's storage classes whose targets the account may no longer use. */
     private List<String> deniedClasses(ContainerEntry bucket, Lifecycle lifecycle) {
         return lifecycle.storageClasses().stream()
-                .filter(name -> !policies.isOpenTo(bucket.account().value(),
-                        policies.targetFor(bucket.name().namespace(), name)))
+                .filter(name -> !policies.targets().isOpenTo(bucket.account().value(),
+                        policies.targets().targetFor(bucket.name().namespace(), name)))
                 .toList();
     }
 
     /** Why some rules of a bucket move nothing, and what to do; empty if all may. */
     public Optional<String> accessWarning(ContainerEntry bucket) throws ObjectStoreException {
         return candidates.lifecycle(bucket.ref()).flatMap(stored -> deniedClasses(bucket, stored.parseRules()).stream()
-                .map(name -> policies.targetFor(bucket.name().namespace(), name)).findFirst())
+                .map(name -> policies.targets().targetFor(bucket.name().namespace(), name)).findFirst())
                 .map(target -> ("lifecycle rules of bucket %s move nothing to target %s, which account %s may not use;"
                         + " allow it with: spillway target accounts %s --add %s")
                         .formatted(bucket.name(), target, bucket.account(), target, bucket.account()));
@@ -259,7 +260,8 @@ public final class BucketLifecycles {
         SortedMap<String, List<ContainerName>> waiting = new TreeMap<>();
         for (ContainerEntry bucket : buckets()) {
             try {
-                of(bucket, clock.instant()).stream().flatMap(version -> policies.evacuatingTargets(version.policy()))
+                of(bucket, clock.instant()).stream()
+                        .flatMap(version -> policies.targets().evacuatingTargets(version.policy()))
                         .forEach(target -> waiting.computeIfAbsent(target, _ -> new ArrayList<>()).add(bucket.name()));
             } catch (ObjectStoreException e) {
                 // The next lifecycle run reports the error.

@@ -55,6 +55,7 @@ public final class PolicyPlans implements AutoCloseable {
     private static final String RESTORE_SPEED = "bulk";
 
     private final TieringEngine engine;
+    private final PolicyAlarms alarms;
     private final PolicyRegistry policies;
     private final PolicyRecords records;
     private final Candidates candidates;
@@ -72,6 +73,7 @@ public final class PolicyPlans implements AutoCloseable {
         this.conditions = conditions;
         this.promises = promises;
         this.engine = engine;
+        this.alarms = new PolicyAlarms(policies, engine.alarmBook());
         this.policies = policies;
         this.records = records;
         this.candidates = candidates;
@@ -178,7 +180,7 @@ public final class PolicyPlans implements AutoCloseable {
             return List.of();
         }
         List<String> warnings = new ArrayList<>(planned.change().plan().to()
-                .map(version -> policies.evacuationWarnings(version.policy())).orElse(List.of()));
+                .map(version -> policies.targets().evacuationWarnings(version.policy())).orElse(List.of()));
         warnings.addAll(found.notices());
         Objects.requireNonNull(planned.change().pool().get()).ifPresent(warnings::add);
         planned.change().plan().to().stream().flatMap(version -> version.policy().rules().stream())
@@ -332,9 +334,8 @@ public final class PolicyPlans implements AutoCloseable {
             policies.remove(planned.change().policy());
             engine.alarmBook().clear(AlarmKind.POLICY_FROZEN.of(planned.change().policy()));
             engine.alarmBook().clear(PolicyScheduler.lastRunAlarmSubject(planned.change().policy()));
-            engine.alarmBook().clear(PolicyRegistry.targetsAlarmSubject(planned.change().policy()));
+            alarms.clear(planned.change().policy());
             engine.alarmBook().clear(PressureRelief.shortfallAlarmSubject(planned.change().policy()));
-            engine.alarmBook().clear(PolicyRegistry.siteAlarmSubject(planned.change().policy()));
             engine.brakes().refresh();
             reconcileProtection();
             promises.delete(planned.change().policy());
@@ -353,8 +354,8 @@ public final class PolicyPlans implements AutoCloseable {
         engine.alarmBook().clear(AlarmKind.POLICY_FROZEN.of(planned.change().policy()));
         engine.brakes().refresh();
         reconcileProtection();
-        policies.updateEvacuationAlarms(engine.alarmBook());
-        policies.updateSiteAlarm(next.policy(), engine.alarmBook());
+        alarms.updateEvacuationAlarms();
+        alarms.updateSiteAlarm(next.policy());
         Optional<Timing> timing = records.timing(planned.change().policy());
         if (timing.isPresent() && (!sameSchedule || timing.get().counted().equals(PolicyScheduler.UNSCHEDULED))) {
             // A run that only the new schedule would have had is not a missed one.

@@ -3,29 +3,21 @@ package io.spillway.tiering.policy;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.spillway.cloud.api.provider.TargetOptions;
-import io.spillway.cluster.api.alarm.AlarmBook;
-import io.spillway.cluster.api.alarm.AlarmKind;
-import io.spillway.cluster.api.alarm.AlarmSubject;
 import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.PolicyRecords.PolicyRecord;
 import io.spillway.cluster.api.registry.TargetRecords;
-import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.api.state.StateTable;
 import io.spillway.cluster.api.transition.Candidates;
@@ -42,14 +34,11 @@ import io.spillway.policy.bill.MovePrice;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.check.PolicyChecker.LoadedPolicy;
 import io.spillway.policy.language.TargetPrices;
-import io.spillway.policy.scope.QualifiedName;
 import io.spillway.policy.scope.Scope;
 import io.spillway.policy.yaml.Problem;
 import io.spillway.tier.run.PolicyVersions;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.cost.price.PriceCatalog;
-import io.spillway.tiering.targets.EvacuationSetting;
-import io.spillway.tiering.targets.OpenTargets;
 import io.spillway.tiering.targets.TargetRequest;
 
 /** The policies of the namespace, compiled. */
@@ -57,7 +46,7 @@ public final class PolicyRegistry implements PolicyVersions {
     private final PolicyRecords records;
     private final TargetRecords targets;
     private final PriceCatalog prices;
-    private final Map<String, String> storageClasses;
+    private final PolicyTargets destinations;
     private final BucketLifecycles lifecycles;
     private final RegistryDirectory directory;
     private final PolicyCompiler compiler;
@@ -75,8 +64,8 @@ public final class PolicyRegistry implements PolicyVersions {
             RegistryDirectory directory, Candidates candidates, Duration longestRetention, Clock clock) {
         this.limits = new RuleLimits(candidates, longestRetention);
         this.directory = directory;
+        this.destinations = new PolicyTargets(targets, prices, storageClasses);
         this.lifecycles = new BucketLifecycles(directory, candidates, this, records, clock);
-        this.storageClasses = Map.copyOf(storageClasses);
         this.compiler = new PolicyCompiler(targets, storagePolicies);
         this.records = records;
         this.targets = targets;
@@ -85,6 +74,10 @@ public final class PolicyRegistry implements PolicyVersions {
 
     public BucketLifecycles lifecycles() {
         return lifecycles;
+    }
+
+    public PolicyTargets targets() {
+        return destinations;
     }
 
     public RuleLimits limits() {
@@ -262,7 +255,7 @@ public final class PolicyRegistry implements PolicyVersions {
         return policy.protect().target().filter(prices::isArchive)
                 .map(target -> protects + target + ", whose class is an archive: a restore would wait hours for every"
                         + " object; name a target that can be read at once")
-                .or(() -> policy.protect().target().filter(this::isBeingEvacuated)
+                .or(() -> policy.protect().target().filter(destinations::isBeingEvacuated)
                         .map(target -> protects + target + ", which is being emptied; name another target, or keep"
                                 + " this one with: spillway job cancel evacuation:" + target));
     }
@@ -292,7 +285,7 @@ public final class PolicyRegistry implements PolicyVersions {
                 .isPresent();
     }
 
-    private Optional<String> unknownSiteProblem(Policy policy) {
+    Optional<String> unknownSiteProblem(Policy policy) {
         Map<String, String> named = new LinkedHashMap<>();
         policy.replicate().ifPresent(site -> named.put(site, "\"replicate: " + site + "\""));
         for (Rule rule : policy.rules()) {
@@ -335,56 +328,6 @@ public final class PolicyRegistry implements PolicyVersions {
         return Optional.empty();
     }
 
-    /**
-     * The target that stands for a storage class of S3: the one that the operator named, else the first whose objects
-     * are stored in the class or shown with it, else the one that is called like it, such as {@code glacier}.
-     */
-    public Optional<String> targetOf(NamespaceName namespace, String storageClass) {
-        return Optional.ofNullable(storageClasses.get(storageClass)).map(namespace::qualify).filter(this::targetExists)
-                .or(() -> prices.places().entrySet().stream()
-                        .filter(place -> place.getValue().storageClass().equalsIgnoreCase(storageClass))
-                        .map(Map.Entry::getKey).filter(namespace::contains).sorted().findFirst())
-                .or(() -> targets.list().stream()
-                        .filter(target -> OpenTargets.shownClass(target).equalsIgnoreCase(storageClass))
-                        .map(TargetRecord::name).filter(namespace::contains).findFirst())
-                .or(() -> Optional.of(namespace.qualify(nameFor(storageClass))).filter(this::targetExists))
-                .or(() -> pairShownAs(namespace, storageClass));
-    }
-
-    /** Objects with copies in two targets show the class {@code far+near}. */
-    private Optional<String> pairShownAs(NamespaceName namespace, String storageClass) {
-        List<String> names = TargetRecords
-                .members(QualifiedName.of(namespace.prefix(), storageClass.toLowerCase(Locale.ROOT)));
-        return Optional.of(String.join("+", names)).filter(_ -> names.size() == 2
-                && names.getFirst().compareTo(names.getLast()) < 0
-                && names.stream().allMatch(name -> namespace.contains(name) && targets.find(name).isPresent()));
-    }
-
-    /** Returns the target for a storage class, or the default name for one if none exists. */
-    public String targetFor(NamespaceName namespace, String storageClass) {
-        return targetOf(namespace, storageClass).orElseGet(() -> namespace.qualify(nameFor(storageClass)));
-    }
-
-    /** Whether lifecycle rules of an account may move objects to a target. One that is not there is open to all. */
-    public boolean isOpenTo(String account, String target) {
-        return TargetRecords.members(target).stream().flatMap(name -> targets.find(name).stream())
-                .allMatch(record -> TargetRequest.isOpenTo(account, record.settings()));
-    }
-
-    /** The targets to which lifecycle rules of an account may move nothing. */
-    Set<String> targetsDeniedTo(String account) {
-        return targets.list().stream().filter(record -> !TargetRequest.isOpenTo(account, record.settings()))
-                .map(TargetRecord::name).collect(Collectors.toSet());
-    }
-
-    private boolean targetExists(String target) {
-        return TargetRecords.members(target).stream().allMatch(name -> targets.find(name).isPresent());
-    }
-
-    private static String nameFor(String storageClass) {
-        return storageClass.isEmpty() ? "cold" : storageClass.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
-    }
-
     @Override
     public Optional<MovePrice> price(String target) {
         return prices.movePrice(target);
@@ -404,72 +347,6 @@ public final class PolicyRegistry implements PolicyVersions {
                 version -> version.policy().applies().capacityOverlay() && version.policy().applies().covers(account,
                         container))
                 .findFirst();
-    }
-
-    /** The local names of the targets that rules can move objects to; archives last. */
-    public List<String> destinations(NamespaceName namespace) {
-        return targets.list().stream().filter(target -> !"on".equals(target.settings().get(TargetOptions.READ_ONLY)))
-                .map(TargetRecord::name)
-                .filter(name -> namespace.contains(name) && !isBeingEvacuated(name))
-                .sorted(Comparator.comparing(this::isArchive)).map(NamespaceName::local).toList();
-    }
-
-    public boolean isArchive(String target) {
-        return prices.isArchive(target);
-    }
-
-    /** Whether a target is being emptied, so that no rule moves anything there. */
-    public boolean isBeingEvacuated(String target) {
-        return TargetRecords.members(target).stream().flatMap(name -> targets.find(name).stream())
-                .anyMatch(record -> EvacuationSetting.of(record.settings()).isPresent());
-    }
-
-    /** Returns a warning for each of the policy's targets that is being evacuated. */
-    public List<String> evacuationWarnings(Policy policy) {
-        return evacuatingTargets(policy)
-                .map(target -> "target " + target + " is being emptied, so policy " + policy.name()
-                        + " moves nothing there; name another target in the policy, or keep this one with:"
-                        + " spillway job cancel"
-                        + " evacuation:" + target)
-                .toList();
-    }
-
-    /** The targets being emptied to which a policy would move objects. */
-    Stream<String> evacuatingTargets(Policy policy) {
-        return policy.targets().filter(this::isBeingEvacuated);
-    }
-
-    /**
-     * Raises an alarm for each policy in force that names a target which is being emptied, and one for all S3
-     * lifecycles that do; clears the others.
-     */
-    public void updateEvacuationAlarms(AlarmBook alarms) {
-        inForce().stream().map(PolicyVersion::policy)
-                .forEach(policy -> updateTargetAlarm(alarms, policy.name(), evacuationWarnings(policy)));
-        boolean any = targets.list().stream().map(TargetRecord::name).anyMatch(this::isBeingEvacuated);
-        updateTargetAlarm(alarms, BucketLifecycles.NAME, any ? lifecycles.evacuationWarnings() : List.of());
-    }
-
-    private static void updateTargetAlarm(AlarmBook alarms, String policy, List<String> reasons) {
-        if (reasons.isEmpty()) {
-            alarms.clear(targetsAlarmSubject(policy));
-        } else {
-            alarms.raise(targetsAlarmSubject(policy), String.join("; ", reasons));
-        }
-    }
-
-    /** Raises an alarm if the policy names an unknown site, and otherwise clears it. */
-    void updateSiteAlarm(Policy policy, AlarmBook alarms) {
-        unknownSiteProblem(policy).ifPresentOrElse(reason -> alarms.raise(siteAlarmSubject(policy.name()), reason),
-                () -> alarms.clear(siteAlarmSubject(policy.name())));
-    }
-
-    static AlarmSubject targetsAlarmSubject(String policy) {
-        return AlarmKind.POLICY_TARGETS.of(policy);
-    }
-
-    static AlarmSubject siteAlarmSubject(String policy) {
-        return AlarmKind.POLICY_SITE.of(policy);
     }
 
     /** The policies in force that move objects to this target, keep a copy there, or protect to it. */

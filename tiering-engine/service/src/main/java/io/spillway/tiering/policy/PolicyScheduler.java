@@ -68,6 +68,7 @@ public final class PolicyScheduler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PolicyScheduler.class);
 
     private final TieringEngine engine;
+    private final PolicyAlarms alarms;
     private final PolicyRegistry policies;
     private final PolicyRecords records;
     private final Clock clock;
@@ -93,6 +94,7 @@ public final class PolicyScheduler implements AutoCloseable {
         this.isLeader = isLeader;
         this.storeReads = storeReads;
         this.engine = engine;
+        this.alarms = new PolicyAlarms(policies, engine.alarmBook());
         this.policies = policies;
         this.records = records;
         this.clock = clock;
@@ -114,7 +116,7 @@ public final class PolicyScheduler implements AutoCloseable {
                         sleepMillis = millisUntilNextRun(queue);
                         // Somebody may have removed the other site.
                         policies.inForce()
-                                .forEach(version -> policies.updateSiteAlarm(version.policy(), engine.alarmBook()));
+                                .forEach(version -> alarms.updateSiteAlarm(version.policy()));
                     }
                 } catch (RuntimeException e) {
                     LOG.warn("Policy runs failed and will be retried: {}", e.getMessage(), e);
@@ -358,7 +360,7 @@ public final class PolicyScheduler implements AutoCloseable {
         }
         recordCompletion(run, lifecycles.report());
         // Clients may have named another storage class since.
-        policies.updateEvacuationAlarms(engine.alarmBook());
+        alarms.updateEvacuationAlarms();
     }
 
     private void recordCompletion(PolicyRunRecord run, RunReport report) {

@@ -461,7 +461,7 @@ public final class ObjectHistory {
             return Optional.empty();
         }
         Optional<String> emptied = next.map(Due::then).filter(Action.Tier.class::isInstance)
-                .map(action -> ((Action.Tier) action).target()).filter(policies::isBeingEvacuated);
+                .map(action -> ((Action.Tier) action).target()).filter(policies.targets()::isBeingEvacuated);
         if (emptied.isPresent()) {
             return Optional.of(new WaitReason("target " + emptied.get()
                     + " is being emptied, and takes nothing new; name another one in the policy", Optional.empty()));

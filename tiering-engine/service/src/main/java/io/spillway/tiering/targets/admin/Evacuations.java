@@ -30,6 +30,7 @@ import io.spillway.tier.evidence.KeptVersions;
 import io.spillway.tier.release.CopyVerifier;
 import io.spillway.tier.targets.Targets.Evacuation;
 import io.spillway.tiering.TierException;
+import io.spillway.tiering.policy.PolicyAlarms;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.status.ObjectHistory.Cost;
 
@@ -240,7 +241,7 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
         EvacuationStatus _ = status(target, Optional.of(evacuation.to()));
         targets.setEvacuation(target, Optional.of(evacuation));
 
-        policies.updateEvacuationAlarms(engine.alarmBook());
+        new PolicyAlarms(policies, engine.alarmBook()).updateEvacuationAlarms();
         engine.loop().wake();
         return status(target, Optional.empty());
     }
@@ -249,6 +250,6 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
     public void stop(String target) throws TierException, ObjectStoreException {
 
         targets.setEvacuation(target, Optional.empty());
-        policies.updateEvacuationAlarms(engine.alarmBook());
+        new PolicyAlarms(policies, engine.alarmBook()).updateEvacuationAlarms();
     }
 }
