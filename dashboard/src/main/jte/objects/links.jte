@@ -20,7 +20,7 @@
         </tbody>
       </table>
     @endif
-    <p><small>${visit.isTenant() ? "These are the links of your access key. " : ""}URLs that S3 clients presign, and links from before the upgrade to format 25 was finished, are not listed; they end with their access key.</small></p>
+    <p><small>${visit.isTenant() ? "These are the links of your access key. " : ""}URLs that S3 clients presign, and links that a release of format 24 or earlier made, are not listed; they end with their access key.</small></p>
     <div class="answer" aria-live="polite"></div>
   </section>
 `)

@@ -35,14 +35,6 @@ public final class AdminClient implements AutoCloseable {
     private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(15);
     private static final int NO_STATUS = 0;
 
-    static {
-        // Earlier releases close a connection after 30 idle seconds. The client closes first, so that no request races
-        // with that.
-        if (System.getProperty("jdk.httpclient.keepalive.timeout") == null) {
-            System.setProperty("jdk.httpclient.keepalive.timeout", "20");
-        }
-    }
-
     private final URI address;
     private final Secret token;
     private final Map<String, String> headers;

@@ -31,11 +31,6 @@ public record BillAnswer(@Nullable String simulation, WorkState state, @Nullable
         List<Standing> targets, @Nullable Room room, List<String> warnings, @Nullable Unread unread,
         @Nullable Instant finishes, List<Line> upkeep, List<Caveat> caveats, List<Offer> comparison,
         @Nullable AssessmentAnswer assessment) {
-    public BillAnswer {
-        // Earlier releases send none.
-        comparison = comparison == null ? List.of() : comparison;
-    }
-
     /**
      * What the whole policy would cost without upkeep, if {@code target} were at {@code place}. Reads there wait for up
      * to {@code restoreHours}. {@code prices} names their source and day.

@@ -146,7 +146,7 @@ public record Rollback(String id, Selection selection, Instant begun, long posit
                     .forEach(number -> fields.add(number.toString()));
             examples.forEach(example -> fields.addAll(List.of(example.action.name(), example.key)));
         }
-        // Format 25 ignores the fields behind the tallies.
+        // The reasons come last, so a row without any has the layout of format 25.
         fields.addAll(reasons);
         return RowLayout.ROLLBACK.notation().join(fields);
     }
