@@ -49,6 +49,7 @@ import io.spillway.tiering.TierException;
 import io.spillway.tiering.backup.BackupScheduler;
 import io.spillway.tiering.cost.price.PriceCatalog;
 import io.spillway.tiering.keys.TargetKeys;
+import io.spillway.tiering.policy.PolicyAlarms;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.targets.LineSpeeds;
 import io.spillway.tiering.targets.OpenTargets;
@@ -98,7 +99,7 @@ public class TargetController {
     @Needs(Role.OPERATOR)
     TargetAnswer add(@Body NewTarget target) throws TierException {
         TargetAdministration.Added added = targets.add(target.request());
-        engine.retryTarget(added.target().record().name());
+        engine.targetChecks().retryTarget(added.target().record().name());
         return toAnswer(added.target(), added.recoveryKey().map(RecoveryKey::text));
     }
 
@@ -142,9 +143,9 @@ public class TargetController {
 
         TargetForks.Takeover takeover = forks.takeOver(target.given());
         for (String name : takeover.outdated() ? takeover.taken() : List.<String>of()) {
-            engine.markPacksSuspect(name);
+            engine.backupCheck().markPacksSuspect(name);
         }
-        engine.checkTargets();
+        engine.targetChecks().checkTargets();
         for (String name : takeover.taken()) {
             backups.begin(name);
         }
@@ -162,7 +163,7 @@ public class TargetController {
         List<TargetDescription> detached = forks.detach(RequestNamespace.current());
         // Only a backup would clear this alarm, and a detached target gets none.
         detached.forEach(target -> engine.alarmBook().clear(AlarmKind.BACKUPS_OUTDATED.of(target.record().name())));
-        engine.checkTargets();
+        engine.targetChecks().checkTargets();
         return detached.stream().map(this::toAnswer).toList();
     }
 
@@ -197,8 +198,8 @@ public class TargetController {
         }
         prices.entered().delete(RequestNamespace.qualify(name));
         // The target check clears the removed target's alarms.
-        engine.scheduleTargetCheck();
-        policies.updateEvacuationAlarms(engine.alarmBook());
+        engine.targetChecks().scheduleTargetCheck();
+        new PolicyAlarms(policies, engine.alarmBook()).updateEvacuationAlarms();
     }
 
     /** Buckets that have objects under compliance retention in a target which does not lock them. */

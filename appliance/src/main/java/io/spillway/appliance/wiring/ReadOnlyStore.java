@@ -15,7 +15,6 @@ import io.spillway.appliance.node.ReadOnlyView;
 import io.spillway.appliance.node.StartException;
 import io.spillway.appliance.node.VaultConnection;
 import io.spillway.cluster.ClusterNode;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.BatchReads;
 import io.spillway.cluster.api.object.ObjectFilters;
 import io.spillway.cluster.api.object.ObjectStore;
@@ -60,7 +59,7 @@ public final class ReadOnlyStore implements AutoCloseable {
                         ClusterFactory.encryption(configuration.encryption(), () -> keys, vault))));
         DirectoryEngine directory = cluster.directory();
         var host = new Timelines.Host(identity.cluster(), directory.stateStore(), directory::awaitCurrent,
-                directory::isLeader, Peers.NONE, directory.levels(), new MachineFile(data), clock, Ticker.SYSTEM);
+                directory::isLeader, Peers.NONE, new MachineFile(data), clock, Ticker.SYSTEM);
         targets = Optional.of(shutdown.add("targets",
                 new OpenTargets(host, SealedTargets.open(directory, directory::targets, master),
                         new TargetProviders(data, configuration.node().volumes()), keys,
@@ -87,10 +86,6 @@ public final class ReadOnlyStore implements AutoCloseable {
 
     public BatchReads batchReads() {
         return cluster.batchReads();
-    }
-
-    public FormatLevel level() {
-        return cluster.registry().levels().current();
     }
 
     @Override

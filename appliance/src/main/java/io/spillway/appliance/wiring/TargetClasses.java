@@ -2,7 +2,6 @@ package io.spillway.appliance.wiring;
 
 import java.util.Optional;
 
-import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -18,13 +17,12 @@ import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.recall.Recalls;
 
 /** Gives the S3 gateway the targets that stand for storage classes. */
-public record TargetClasses(PolicyRegistry policies, TieringEngine engine,
-        Recalls recalls, FormatLevels levels) implements StorageClasses {
+public record TargetClasses(PolicyRegistry policies, TieringEngine engine, Recalls recalls) implements StorageClasses {
 
     @Override
     public Destination destination(AccountName account, String storageClass) {
-        return policies.targetOf(account.namespace(), storageClass)
-                .<Destination>map(target -> policies.isOpenTo(account.value(), target)
+        return policies.targets().targetOf(account.namespace(), storageClass)
+                .<Destination>map(target -> policies.targets().isOpenTo(account.value(), target)
                         ? new Destination.Open()
                         : new Destination.Closed(target))
                 .orElseGet(Destination.Missing::new);
@@ -32,7 +30,8 @@ public record TargetClasses(PolicyRegistry policies, TieringEngine engine,
 
     @Override
     public boolean acceptsObjects(NamespaceName namespace, String storageClass) {
-        return policies.targetOf(namespace, storageClass).filter(engine::acceptsObjects).isPresent();
+        return policies.targets().targetOf(namespace, storageClass).filter(engine.targets()::acceptsObjects)
+                .isPresent();
     }
 
     @Override
@@ -47,8 +46,9 @@ public record TargetClasses(PolicyRegistry policies, TieringEngine engine,
         if (storageClass.equals(ObjectStat.STANDARD)) {
             recalls.recall(version.container(), version.key(), Optional.empty(), context.requestId(), Speed.BULK);
         } else {
-            engine.move(recalls.bucket(version.container()), version.key(), version.version().orElseThrow(),
-                    policies.targetFor(version.container().namespace(), storageClass));
+            engine.requestedMoves().plan(recalls.bucket(version.container()), version.key(),
+                    version.version().orElseThrow(),
+                    policies.targets().targetFor(version.container().namespace(), storageClass));
         }
     }
 }

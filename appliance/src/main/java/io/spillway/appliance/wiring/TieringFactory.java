@@ -99,8 +99,9 @@ final class TieringFactory {
                         new LeaderTerm(directory, identity.node(), membership.peers()),
                         configuration.node().data().resolve(NodeFolders.SCRATCH)),
                 directoryPorts(directory.led(), directory.led().transitions()));
-        var engine = shutdown.add("tiering engine", new TieringEngine(ports, configuration.tier().engine(),
-                new TieringTools(clock, random, Failpoints.NONE)));
+        var engine = new TieringEngine(ports, configuration.tier().engine(),
+                new TieringTools(clock, random, Failpoints.NONE));
+        shutdown.add("tiering engine", engine.loop());
         targets.checkKeys(engine.alarmBook());
         cluster.verification().setRefetch(engine.protector().copyJobs()::refetch);
         return engine;
@@ -128,9 +129,9 @@ final class TieringFactory {
     BackupScheduler backups(TieringEngine engine, TargetRecords targets, OpenTargets open, AccountKeys keys) {
         return shutdown.add("backup scheduler", new BackupScheduler(engine, targets,
                 new BackupSchedule(directory.stateStore(), configuration.tier().backupInterval(), clock),
-                new RestoreCheck(engine, open, keys, directory.stateStore(), directory.levels()),
+                new RestoreCheck(engine, open, keys, directory.stateStore()),
                 directory::settingsStamp,
-                new JobRunner.Host(new JobHistory(directory.stateStore(), directory.levels()), engine::isRootLeader,
+                new JobRunner.Host(new JobHistory(directory.stateStore()), engine::isRootLeader,
                         clock)));
     }
 
@@ -138,7 +139,7 @@ final class TieringFactory {
     RollbackJobs rollbacks(TieringEngine engine) {
         return shutdown.add("rollbacks",
                 new RollbackJobs(directory.history(), directory.candidates(), engine.readability(),
-                        cluster.rewrites()::copyAsCurrent, engine.protector().copyJobs(), directory.levels(),
+                        cluster.rewrites()::copyAsCurrent, engine.protector().copyJobs(),
                         new JobRunner.Host(directory.stateStore(), engine::isRootLeader, clock), random));
     }
 

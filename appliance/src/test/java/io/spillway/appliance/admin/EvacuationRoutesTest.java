@@ -30,6 +30,7 @@ import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.HostPort;
 import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
+import io.spillway.appliance.credentials.InMemoryAdminKeyStore;
 import io.spillway.appliance.wiring.ChangingTree;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.account.Secret;
@@ -68,7 +69,7 @@ class EvacuationRoutesTest {
         tier = TierOnDisk.open(folder);
         server = AdminFixture.start(
                 new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(), AdminConfiguration.Metrics.OPEN),
-                new AdminKeys(new AdminKeys.KeyFile(folder), TOKEN, new SecureRandom(), Clock.systemUTC()),
+                new AdminKeys(new InMemoryAdminKeyStore(), TOKEN, new SecureRandom(), Clock.systemUTC()),
                 OneObjectView.FACTS, new AdminFixture.Ports(new OneObjectView(), tier.keys(),
                         new AccessKeyGenerator(new SecureRandom()), tier.quotas(), Clock.systemUTC(), tier.routes(),
                         tier.metrics(new OneObjectView())));
@@ -180,7 +181,7 @@ class EvacuationRoutesTest {
         assertThat(used()).startsWith("4");
 
         client.post("/v1/recalls", Map.of("bucket", "raw", "key", "film.mov"));
-        assertThat(tier.routes().engine().awaitRunMoves("archive", later, Duration.ofMinutes(2))).isTrue();
+        assertThat(tier.routes().engine().loop().awaitRunMoves("archive", later, Duration.ofMinutes(2))).isTrue();
 
         assertThat(used()).startsWith("8");
     }
@@ -195,7 +196,7 @@ class EvacuationRoutesTest {
         Instant later = Instant.now().plus(Duration.ofDays(31));
         client.post("/v1/policies/archive/runs", Map.of("at", later.toString()));
         until(now -> now.objects() == 1);
-        assertThat(tier.routes().engine().awaitRunMoves("archive", later, Duration.ofMinutes(2))).isTrue();
+        assertThat(tier.routes().engine().loop().awaitRunMoves("archive", later, Duration.ofMinutes(2))).isTrue();
         return later;
     }
 
@@ -228,7 +229,7 @@ class EvacuationRoutesTest {
     @Test
     void theKeysLeaveATargetThatIsRemoved() throws Exception {
         encrypt("deep");
-        assertThat(tier.routes().engine().backUp("deep", _ -> {}).orElseThrow().isComplete()).isTrue();
+        assertThat(tier.routes().engine().backups().backUp("deep", _ -> {}).orElseThrow().isComplete()).isTrue();
         assertThat(keysIn("deep")).isNotEmpty();
         Files.move(folder.resolve("deep"), folder.resolve("away"));
         assertThatExceptionOfType(RefusedException.class).isThrownBy(() -> client.delete("/v1/targets/deep"))
@@ -258,7 +259,7 @@ class EvacuationRoutesTest {
     @Test
     void aPlainBackupInAnEncryptedTargetIsUsedOnlyIfTheOperatorTrustsIt() throws Exception {
         tier.createBucket("raw");
-        assertThat(tier.routes().engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+        assertThat(tier.routes().engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         encrypt("cold");
         Path key = Files.writeString(folder.resolve("key"),
                 tier.routes().encryption().rotateRecoveryKey().result().text());

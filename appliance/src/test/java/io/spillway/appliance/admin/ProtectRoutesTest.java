@@ -2,7 +2,6 @@ package io.spillway.appliance.admin;
 
 import java.io.PrintWriter;
 import java.io.Writer;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -12,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.function.Predicate;
 
 import io.spillway.admin.AdminClient;
@@ -24,18 +22,12 @@ import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.HostPort;
 import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
+import io.spillway.appliance.credentials.InMemoryAdminKeyStore;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cli.tiering.PolicyPlanCommand;
 import io.spillway.cluster.api.account.Secret;
-import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.format.FormatLevels;
-import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.verdict.ProtectionClaims;
-import io.spillway.cluster.directory.engine.port.RegistryDirectory;
-import io.spillway.policy.Policy;
-import io.spillway.policy.check.CheckResult;
 import io.spillway.tier.targets.Targets.Evacuation;
-import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.status.TierStatistics;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,7 +51,7 @@ class ProtectRoutesTest {
     @BeforeEach
     void start() throws Exception {
         tier = TierOnDisk.open(folder);
-        var keys = new AdminKeys(new AdminKeys.KeyFile(folder), TOKEN, new SecureRandom(), Clock.systemUTC());
+        var keys = new AdminKeys(new InMemoryAdminKeyStore(), TOKEN, new SecureRandom(), Clock.systemUTC());
         server = AdminFixture.start(
                 new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(), AdminConfiguration.Metrics.OPEN),
                 keys, OneObjectView.FACTS, new AdminFixture.Ports(new OneObjectView(), tier.keys(),
@@ -212,21 +204,6 @@ class ProtectRoutesTest {
         assertThat(
                 operator.call(ProtectionCalls.purge("raw-1", Instant.now().plusSeconds(1))).history().kept().versions())
                 .isZero();
-    }
-
-    @Test
-    void protectionWaitsForTheEndOfAnUpgrade() {
-        var upgrading = (RegistryDirectory) Proxy.newProxyInstance(getClass().getClassLoader(),
-                new Class<?>[]{RegistryDirectory.class}, (_, method, arguments) -> method.getName().equals("levels")
-                        ? (FormatLevels) () -> FormatLevel.V24
-                        : method.invoke(tier.engine(), arguments));
-        var policies = new PolicyRegistry(tier.routes().records(), null, tier.routes().prices(), Map.of(),
-                _ -> Set.of(),
-                upgrading, tier.engine().candidates(), Duration.ZERO, Clock.systemUTC());
-        String text = policy("*") + "protect: { history: 7d }";
-        Policy policy = ((CheckResult.Accepted) tier.routes().policies().check(NamespaceName.DEFAULT, text)).policy();
-
-        assertThatThrownBy(() -> policies.register(policy, text)).hasMessageContainingAll("level 25", "upgrade finish");
     }
 
     private void addTarget(String name) throws Exception {

@@ -95,7 +95,8 @@ class RestoreAfterFailoverTest extends SharedTargetScenario {
     @Test
     void aRecoveryKeyThatWasRenewedBeforeTheFailoverOpensEverything() throws Exception {
         renewRecoveryKey(primary);
-        await(() -> secondary.routes().keys().recovery().equals(primary.routes().keys().recovery()));
+        await(() -> secondary.routes().keys().recoveryKey().current()
+                .equals(primary.routes().keys().recoveryKey().current()));
         failOver();
         backUp(secondary, "cold");
 
@@ -130,7 +131,7 @@ class RestoreAfterFailoverTest extends SharedTargetScenario {
         secondary.delete("hot-1", "k");
         await(() -> {
             ahead = ahead.plusDays(8);
-            var _ = secondary.routes().engine().collect();
+            var _ = secondary.routes().engine().collector().run();
             return secondary.routes().targets().pendingGarbage("cold").objects() == 0;
         });
 
@@ -236,7 +237,7 @@ class RestoreAfterFailoverTest extends SharedTargetScenario {
     @Test
     void aFormerOwnersBucketWithoutABackupIsReported() throws Exception {
         primary.createBucket("fresh");
-        primary.routes().engine().backUpSettings("cold");
+        primary.routes().engine().backups().backUpSettings("cold");
         failOver();
         backUp(secondary, "cold");
 

@@ -12,7 +12,6 @@ import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.AdminApi;
 import io.spillway.system.command.CommandProcess;
-import io.spillway.system.release.Release;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -10,7 +10,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 import io.spillway.cloud.api.owner.TargetOwnership;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.tier.fault.Failpoints;
@@ -24,8 +23,6 @@ import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -48,7 +45,7 @@ class BatchRecallTest extends RestoreScenario {
         tier(node);
         assertThat(node.settle(monthAhead())).isTrue();
         for (int i = 0; i < OBJECTS; i++) {
-            assertThat(node.engine().recall(node.bucket().ref(), new ObjectKey("k" + i), "test"))
+            assertThat(node.engine().requestedRecalls().recall(node.bucket().ref(), new ObjectKey("k" + i), "test"))
                     .isEqualTo(RecallRequests.Answer.PLANNED);
         }
         steps.clear();
@@ -117,10 +114,8 @@ class BatchRecallTest extends RestoreScenario {
         assertReadableFrom(6, Location.Near.class);
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"V25", "V26"})
-    void damagedObjectsStayRemoteAndHoldUpNoOther(FormatLevel level) throws Exception {
-        node.holdEngineAt(level);
+    @Test
+    void damagedObjectsStayRemoteAndHoldUpNoOther() throws Exception {
         corruptInTarget("k0");
         corruptInTarget("k1");
 
@@ -136,7 +131,7 @@ class BatchRecallTest extends RestoreScenario {
         assertThat(node.engine().alarms()).anyMatch(alarm -> alarm.message().contains("cannot be recalled"));
         assertThat(node.engine().readability().findLost(node.bucket(), List.of(node.stat("k1"), node.stat("k2"))))
                 .containsExactly(node.stat("k1").version());
-        assertThat(steps).filteredOn(Step.FETCHED::equals).hasSize(level == FormatLevel.V25 ? OBJECTS - 2 : 0);
+        assertThat(steps).doesNotContain(Step.FETCHED);
     }
 
     private void corruptInTarget(String key) throws Exception {
@@ -152,14 +147,14 @@ class BatchRecallTest extends RestoreScenario {
     @Test
     void aRestoreWithinTheGarbageGraceReadsThePackAgain() throws Exception {
         finishRecalls();
-        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
+        assertThat(node.engine().backups().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         node.close();
 
         assertThat(LostNode.of(folder, clock).restore().rebuilt().totals().lost()).isZero();
 
         node = open();
         clock.advance(TestNode.GARBAGE_GRACE.plusDays(2));
-        node.engine().collect();
+        node.engine().collector().run();
         assertReadableFrom(0, Location.class);
     }
 }

@@ -68,6 +68,7 @@ public final class PolicyScheduler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PolicyScheduler.class);
 
     private final TieringEngine engine;
+    private final PolicyAlarms alarms;
     private final PolicyRegistry policies;
     private final PolicyRecords records;
     private final Clock clock;
@@ -93,6 +94,7 @@ public final class PolicyScheduler implements AutoCloseable {
         this.isLeader = isLeader;
         this.storeReads = storeReads;
         this.engine = engine;
+        this.alarms = new PolicyAlarms(policies, engine.alarmBook());
         this.policies = policies;
         this.records = records;
         this.clock = clock;
@@ -114,7 +116,7 @@ public final class PolicyScheduler implements AutoCloseable {
                         sleepMillis = millisUntilNextRun(queue);
                         // Somebody may have removed the other site.
                         policies.inForce()
-                                .forEach(version -> policies.updateSiteAlarm(version.policy(), engine.alarmBook()));
+                                .forEach(version -> alarms.updateSiteAlarm(version.policy()));
                     }
                 } catch (RuntimeException e) {
                     LOG.warn("Policy runs failed and will be retried: {}", e.getMessage(), e);
@@ -279,7 +281,7 @@ public final class PolicyScheduler implements AutoCloseable {
     private boolean hasToFreeSpace(PolicyVersion version) {
         String name = version.policy().name();
         try {
-            return engine.isUnderPressure(version.policy()) && version.policy().applies().capacityOverlay()
+            return engine.runs().isUnderPressure(version.policy()) && version.policy().applies().capacityOverlay()
                     && nextRunTime(name).isPresent()
                     && records.runs(name).stream().noneMatch(run -> run.state().isOpen()
                             || run.trigger() == Trigger.CAPACITY && run.version() == version.number()
@@ -308,7 +310,7 @@ public final class PolicyScheduler implements AutoCloseable {
             while (version.isPresent()) {
                 boolean resumes = run.state() == State.RUNNING && run.version() == version.get().number();
                 RunCheckpointer course = new RunCheckpointer(markRunning(run, version.get(), resumes), version.get());
-                RunReport report = engine.run(
+                RunReport report = engine.runs().run(
                         new RunRequest(version.get(), course.run.instant(), reach(course.run)), course);
                 run = course.run;
                 if (closed) {
@@ -343,7 +345,7 @@ public final class PolicyScheduler implements AutoCloseable {
         PolicyRunRecord run = entered.withProgress(0, entered.passed(), entered.report());
         records.saveRun(run);
         lifecycleQueue.current = run;
-        var lifecycles = new LifecycleRun(engine, policies.lifecycles(), instant,
+        var lifecycles = new LifecycleRun(engine.runs(), policies.lifecycles(), instant,
                 instant.isAfter(now) ? Reach.EVERYTHING : Reach.CHANGED, entered.report(), () -> !closed);
         String passed = entered.passed().map(ContainerName::value).orElse("");
         for (ContainerEntry container : policies.lifecycles().buckets()) {
@@ -358,7 +360,7 @@ public final class PolicyScheduler implements AutoCloseable {
         }
         recordCompletion(run, lifecycles.report());
         // Clients may have named another storage class since.
-        policies.updateEvacuationAlarms(engine.alarmBook());
+        alarms.updateEvacuationAlarms();
     }
 
     private void recordCompletion(PolicyRunRecord run, RunReport report) {

@@ -30,6 +30,7 @@ import io.spillway.tier.evidence.KeptVersions;
 import io.spillway.tier.release.CopyVerifier;
 import io.spillway.tier.targets.Targets.Evacuation;
 import io.spillway.tiering.TierException;
+import io.spillway.tiering.policy.PolicyAlarms;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.status.ObjectHistory.Cost;
 
@@ -195,10 +196,10 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
                     .filter(_ -> waits.stream().noneMatch(told -> told.startsWith("target " + name + ":")))
                     .ifPresent(_ -> waits.add("target " + name + " does not answer"));
         }
-        engine.directUploads().targets().find(to).flatMap(target -> accounts.stream()
+        engine.targets().find(to).flatMap(target -> accounts.stream()
                 .flatMap(account -> CopyVerifier.findObstacle(target, account).stream()).findFirst())
                 .ifPresent(waits::add);
-        engine.waitReason(to).ifPresent(budget -> waits
+        engine.runs().waitReason(to).ifPresent(budget -> waits
                 .add(budget.reason() + budget.until().map(until -> " until " + until).orElse("")));
         archived.filter(archive -> archive.restoring() > 0)
                 .ifPresent(archive -> waits.add("%,d restores from the archive class are under way%s".formatted(
@@ -240,8 +241,8 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
         EvacuationStatus _ = status(target, Optional.of(evacuation.to()));
         targets.setEvacuation(target, Optional.of(evacuation));
 
-        policies.updateEvacuationAlarms(engine.alarmBook());
-        engine.wake();
+        new PolicyAlarms(policies, engine.alarmBook()).updateEvacuationAlarms();
+        engine.loop().wake();
         return status(target, Optional.empty());
     }
 
@@ -249,7 +250,6 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
     public void stop(String target) throws TierException, ObjectStoreException {
 
         targets.setEvacuation(target, Optional.empty());
-        policies.updateEvacuationAlarms(engine.alarmBook());
+        new PolicyAlarms(policies, engine.alarmBook()).updateEvacuationAlarms();
     }
-
 }

@@ -22,7 +22,6 @@ import io.spillway.cloud.api.probe.ProbeReport;
 import io.spillway.cloud.api.probe.ProbeStep;
 import io.spillway.cloud.api.probe.TargetProbe;
 import io.spillway.cloud.api.provider.TargetOptions;
-import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.FileSystemId;
@@ -34,6 +33,7 @@ import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.keys.AccountKeys;
 import io.spillway.keys.RecoveryKey;
+import io.spillway.keys.RecoveryKeyStore.SavedCopy;
 import io.spillway.line.Line;
 import io.spillway.policy.language.Suggestion;
 import io.spillway.tier.encryption.KeyCustody;
@@ -71,8 +71,7 @@ public final class TargetAdministration {
     private final TargetRegistrar registrar;
 
     public TargetAdministration(TargetRecords records, TargetProviders providers, OpenTargets open,
-            TargetReferences use, ClusterId cluster, AccountKeys keys, Supplier<List<AccountName>> accounts,
-            FormatLevels levels) {
+            TargetReferences use, ClusterId cluster, AccountKeys keys, Supplier<List<AccountName>> accounts) {
         this.records = records;
         this.providers = providers;
         this.open = open;
@@ -80,7 +79,7 @@ public final class TargetAdministration {
         this.places = new TargetRecognizer(records, open, use, cluster);
         this.cluster = cluster;
         this.keys = keys;
-        this.registrar = new TargetRegistrar(records, providers, open, use, places, cluster, keys, levels, accounts,
+        this.registrar = new TargetRegistrar(records, providers, open, use, places, cluster, keys, accounts,
                 this::describe);
     }
 
@@ -231,9 +230,9 @@ public final class TargetAdministration {
      */
     public void recordSavedKey(RecoveryKey.RecoveryPublicKey key, FileSystemId file)
             throws TierException, IOException {
-        if (!keys.recordSavedCopy(key, providers.isLostWithNode(file)
-                ? AccountKeys.SavedCopy.WITH_NODE
-                : AccountKeys.SavedCopy.APART)) {
+        if (!keys.recoveryKey().recordSavedCopy(key, providers.isLostWithNode(file)
+                ? SavedCopy.WITH_NODE
+                : SavedCopy.APART)) {
             throw new TierException("the saved key is not the newest recovery key; run: spillway key recovery rotate");
         }
     }
