@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NodeId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +36,7 @@ public final class PendingReads {
      */
     public void flushAllNodes() {
         flushLocal();
-        if (!membership.isTogether() || !membership.cluster().member().levels().current().isAtLeast(FormatLevel.V25)) {
+        if (!membership.isTogether() ) {
             return;
         }
         NodeRoutes routes = membership.routes();

@@ -1,9 +1,6 @@
 package io.spillway.policy.access;
 
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * A policy in IAM's language. Immutable.
@@ -36,15 +33,6 @@ public record AccessPolicy(List<Statement> statements, List<String> faults) {
         }
     }
 
-    /** Finds a condition key that needs format level 25 in a policy, or in a JSON document that contains policies. */
-    public static Optional<String> keyOfLevel25(String text) {
-        // A policy within a document is a string there, so its escapes are decoded in a second step.
-        return Vocabulary.keyOfLevel25(PolicyJson.strings(text)
-                .flatMap(value -> value.contains("\\")
-                        ? Stream.concat(Stream.of(value), PolicyJson.strings(value))
-                        : Stream.of(value))
-                .collect(Collectors.joining("\n")));
-    }
 
     /** The statements that apply, whether they allow or deny. A query that takes too much work gets a Deny. */
     public List<Statement> matching(AccessQuery query) {

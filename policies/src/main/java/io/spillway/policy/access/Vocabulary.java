@@ -3,7 +3,6 @@ package io.spillway.policy.access;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -52,11 +51,8 @@ final class Vocabulary {
             x-amz-object-ownership x-amz-server-side-encryption x-amz-server-side-encryption-aws-kms-key-id
             x-amz-server-side-encryption-customer-algorithm x-amz-storage-class x-amz-website-redirect-location
             TlsVersion AccessGrantsInstanceArn AccessPointNetworkOrigin DataAccessPointAccount DataAccessPointArn""";
-    /**
-     * Earlier releases cannot parse a policy with these. Those from BucketTag on belong to features that Spillway
-     * lacks.
-     */
-    private static final String KEYS_OF_LEVEL_25 = """
+    /** The keys from BucketTag on belong to features that Spillway lacks. */
+    private static final String TAG_AND_CREATION_KEYS = """
             aws:RequestTag/ aws:ResourceTag/ aws:TagKeys s3:InventoryAccessibleOptionalFields s3:LocationConstraint
             s3:x-amz-bucket-namespace s3:x-amz-object-annotation-directive
             s3:BucketTag/ s3:AccessGrantScope s3:AccessGrantsLocationScope s3:AccessPointTag/ s3:annotation-prefix
@@ -67,7 +63,7 @@ final class Vocabulary {
             aws:CalledViaAWSMCP aws:ChatbotSourceArn aws:IsMcpServiceAction aws:SignInSessionArn \
             aws:ViaAWSMCPService""";
     private static final Set<String> KEYS = Stream
-            .of(words("aws:", GLOBAL_KEYS), words("s3:", S3_KEYS), words("", KEYS_OF_LEVEL_25))
+            .of(words("aws:", GLOBAL_KEYS), words("s3:", S3_KEYS), words("", TAG_AND_CREATION_KEYS))
             .flatMap(words -> words)
             .collect(Collectors.toUnmodifiableSet());
 
@@ -77,9 +73,6 @@ final class Vocabulary {
         return Arrays.stream(text.toLowerCase(Locale.ROOT).split("\\s+")).map(prefix::concat);
     }
 
-    static Optional<String> keyOfLevel25(String text) {
-        return words("", KEYS_OF_LEVEL_25).filter(text.toLowerCase(Locale.ROOT)::contains).findFirst();
-    }
 
     static Stream<String> s3Actions() {
         return ACTIONS.stream();

@@ -2,13 +2,9 @@ package io.spillway.policy.access;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
-import java.util.stream.Collectors;
 
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -210,17 +206,7 @@ class AccessPolicyTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"aws:RequestTag\\/team, a, aws:requesttag/", "aws:\\u0054agKeys, a, aws:tagkeys",
-            "s3:prefix, ${aws:ResourceTag\\/team}, aws:resourcetag/", "aws:PrincipalTag\\/team, a\\\\b,"})
-    void escapesHideNoKeyOfLevel25(String key, String value, String found) {
-        String policy = VALID.replace("}}", ",'Condition':{'StringEquals':{'%s':'%s'}}}}".formatted(key, value))
-                .replace('\'', '"');
-        String entity = "{\"other\":null,\"trust\":\"" + policy.replace("\\", "\\\\").replace("\"", "\\\"") + "\"}";
-
-        assertThat(AccessPolicy.keyOfLevel25(policy).orElse(null)).isEqualTo(found);
-        assertThat(AccessPolicy.keyOfLevel25(entity).orElse(null)).isEqualTo(found);
-    }
+    
 
     @Test
     void aDenyOfAMisspeltProviderIsRefusedAndCoversTheTrustedOne() throws Exception {

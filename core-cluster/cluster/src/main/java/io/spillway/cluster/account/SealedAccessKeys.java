@@ -284,18 +284,6 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
                 .sorted(Comparator.comparing(key -> key.entry().id())).toList();
     }
 
-    /**
-     * Replaces these accounts' keys with the other site's, except for the root key. Removals are applied first.
-     *
-     * @param accounts selects the replicated accounts
-     */
-    public synchronized void replaceKeys(List<SharedKey> others, Predicate<AccountName> accounts) {
-        Set<String> wanted = others.stream().map(key -> key.entry().id()).collect(Collectors.toSet());
-        list().stream().filter(key -> accounts.test(key.account()) && !wanted.contains(key.id()))
-                .forEach(key -> applyReplicatedKey(key.account(), key.id(), Optional.empty()));
-        others.stream().filter(key -> accounts.test(key.entry().account()))
-                .forEach(key -> applyReplicatedKey(key.entry().account(), key.entry().id(), Optional.of(key)));
-    }
 
     /** Returns this site's root key, unless it was deleted. */
     public Optional<AccessKey> findRoot() {

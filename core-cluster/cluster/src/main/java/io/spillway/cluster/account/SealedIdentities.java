@@ -3,17 +3,13 @@ package io.spillway.cluster.account;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 
-import io.spillway.cluster.api.access.Authorship;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.state.SecretStore;
@@ -38,8 +34,6 @@ public final class SealedIdentities implements SecretStore {
     private static final int MAX_ATTEMPTS = 10;
     /** Stands for a revision that cannot be read. */
     private static final String DAMAGED = "damaged";
-    /** Shared in place of damaged documents, so that the standby keeps its copy. No stored document is empty. */
-    private static final Map<String, String> WITHHELD = Map.of(DAMAGED, "");
 
     private final RegistryDirectory directory;
     private final MasterKey master;
@@ -165,50 +159,9 @@ public final class SealedIdentities implements SecretStore {
         }
     }
 
-    /** The decrypted documents of these accounts, for the standby. */
-    public Optional<Map<String, Map<String, String>>> exportDocuments(Predicate<AccountName> accounts) {
-        return Optional.of(revisions().keySet().stream().filter(accounts).collect(Collectors.toMap(AccountName::value,
-                account -> intactDocuments(account).map(SealedIdentities::withoutAuthors).orElse(WITHHELD))));
-    }
 
-    /** Gives these accounts exactly the documents that the primary has shared. */
-    public void replaceDocuments(Map<String, Map<String, String>> shared, Predicate<AccountName> accounts)
-            throws IOException {
-        Set<AccountName> known = new HashSet<>(revisions().keySet());
-        shared.keySet().forEach(account -> known.add(new AccountName(account)));
-        for (AccountName account : known) {
-            Map<String, String> wanted = shared.getOrDefault(account.value(), Map.of());
-            if (accounts.test(account) && !wanted.equals(WITHHELD) && repair(account, wanted)) {
-                update(account, stored -> {
-                    Map<String, String> changes = new HashMap<>(wanted);
-                    stored.keySet().forEach(id -> changes.putIfAbsent(id, ""));
-                    changes.entrySet().removeAll(stored.entrySet());
-                    return changes;
-                });
-            }
-        }
-    }
 
-    /** Overwrites a damaged account's documents with the primary's. Returns whether the account is intact. */
-    private boolean repair(AccountName account, Map<String, String> wanted) throws IOException {
-        if (intactDocuments(account).isPresent()) {
-            return true;
-        }
-        String revision = revision(account).orElse("");
-        try {
-            return !revision.equals(DAMAGED) && write(account, revision, wanted)
-                    && intactDocuments(account).isPresent();
-        } catch (ObjectStoreException e) {
-            throw new IOException("the IAM entities of account " + account + " cannot be repaired: " + e.getMessage(),
-                    e);
-        }
-    }
 
-    /** The records of authorship are not replicated. */
-    private static Map<String, String> withoutAuthors(Map<String, String> documents) {
-        documents.keySet().removeIf(id -> id.endsWith(Authorship.SUFFIX));
-        return documents;
-    }
 
     private void update(AccountName account, UnaryOperator<Map<String, String>> changes) throws IOException {
         try {

@@ -1,5 +1,7 @@
 package io.spillway.identity.action;
 
+import java.util.stream.Collectors;
+import io.spillway.cluster.api.access.Authorship;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -285,9 +287,12 @@ class IamServiceTest implements IamService.Observer {
     }
 
     @Test
-    void entitiesFromAnOlderSiteAndWhatTheyCreateAreOfUnknownOrigin() throws Exception {
+    void entitiesOfAnOldReleaseAndWhatTheyCreateAreOfUnknownOrigin() throws Exception {
         IamApi.Signer old = administrator(LEAKED, "old");
-        documents.replaceDocuments(documents.exportDocuments(_ -> true).orElseThrow(), _ -> true);
+        AccountName account = AccountName.DEFAULT;
+        Map<String, String> withoutAuthors = documents.documents(account).keySet().stream()
+                .filter(id -> id.endsWith(Authorship.SUFFIX)).collect(Collectors.toMap(id -> id, _ -> ""));
+        assertThat(documents.write(account, documents.revisions().get(account), withoutAuthors)).isTrue();
         administrator(old, "new");
 
         assertThat(revoke(LEAKED, Instant.EPOCH)).hasSize(4).allMatch(line -> line.startsWith("UNKNOWN"));

@@ -44,7 +44,7 @@ public record Wave(Instant start, Instant last, String by, String lastBy, long o
         if (state.since().isEmpty()) {
             return Optional.empty();
         }
-        History.Waves known = history.waves(bucket).orElse(History.Waves.NONE);
+        History.Waves known = history.waves(bucket);
         Optional<Wave> counted = find(history.activity(bucket, now.minus(BASELINE_WINDOW), PERIOD),
                 from -> history.activity(bucket, from, Duration.ofMinutes(1)), state.objects(),
                 state.since().get(), known.settled());
@@ -63,7 +63,7 @@ public record Wave(Instant start, Instant last, String by, String lastBy, long o
     /** Stores this wave in its bucket. */
     void save(History history, ContainerRef bucket) throws ObjectStoreException {
         var open = new History.OpenWave(start, by, overwrites, deletes);
-        if (!history.waves(bucket).orElse(History.Waves.NONE).open().equals(Optional.of(open))) {
+        if (!history.waves(bucket).open().equals(Optional.of(open))) {
             history.recordWave(bucket, open);
         }
     }

@@ -59,10 +59,6 @@ public record BucketAccess(Optional<AccessPolicy> policy, Optional<Ownership> ow
         return AccessPolicy.parse("the bucket policy", policy, AccessPolicy.Kind.BUCKET);
     }
 
-    /** Whether a settings document is a policy that releases before format level 25 cannot parse. */
-    public static boolean needsLevel25(String kind, String document) {
-        return kind.equals(POLICY) && AccessPolicy.keyOfLevel25(document).isPresent();
-    }
 
     private static AccessPolicy parseStoredPolicy(String policy) {
         try {

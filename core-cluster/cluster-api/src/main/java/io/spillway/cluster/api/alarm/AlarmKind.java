@@ -194,9 +194,7 @@ public enum AlarmKind {
             "a failover with site $1$N left writes that clients do not see", "Take or drop them"),
     SITE_TARGETS(WARNING, "site $1, targets", "/sites",
             "nothing moves to the former primary's targets", "Take them over"),
-    SITE_FUNCTIONS(CRITICAL, "site $1, functions", "/sites",
-            "site $1$N serves objects that functions would redact or refuse",
-            "Keep clients away from it until it is upgraded"),
+    
     REPLICA_DAMAGED(CRITICAL, "copy of bucket $1", "/sites",
             "an object of bucket $1 cannot be read at this site", "Upload it again at the primary"),
     // Protection.

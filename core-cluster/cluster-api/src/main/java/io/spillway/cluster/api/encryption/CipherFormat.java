@@ -2,7 +2,6 @@ package io.spillway.cluster.api.encryption;
 
 import java.util.Arrays;
 
-import io.spillway.cluster.api.format.FormatLevel;
 
 /**
  * How a body is encrypted: an object that was written as one stream, or a part. See
@@ -10,9 +9,9 @@ import io.spillway.cluster.api.format.FormatLevel;
  */
 public enum CipherFormat {
     /** AES-CTR keeps the length, and authenticates nothing. No new object or upload gets this format. */
-    CTR("1", FormatLevel.V24, DataKey.BYTES, 0),
+    CTR("1",  DataKey.BYTES, 0),
     /** AES-GCM appends an authentication tag to each block. */
-    GCM("2", FormatLevel.V25, 2 * DataKey.BYTES, 16);
+    GCM("2",  2 * DataKey.BYTES, 16);
 
     /**
      * The plaintext bytes of a block, as in encrypted targets. Larger blocks would delay the JIT compiler, which counts
@@ -21,13 +20,12 @@ public enum CipherFormat {
     public static final int BLOCK_BYTES = 16 << 10;
 
     private final String number;
-    private final FormatLevel level;
     private final int keyBytes;
     private final int tagBytes;
 
-    CipherFormat(String number, FormatLevel level, int keyBytes, int tagBytes) {
+    CipherFormat(String number,  int keyBytes, int tagBytes) {
         this.number = number;
-        this.level = level;
+        
         this.keyBytes = keyBytes;
         this.tagBytes = tagBytes;
     }
@@ -42,9 +40,6 @@ public enum CipherFormat {
         return number;
     }
 
-    public FormatLevel level() {
-        return level;
-    }
 
     /**
      * The length of a data key. Every key holder authenticates it, so a key does not work under another format's

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import javax.crypto.SecretKey;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.Encryption;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
@@ -38,10 +37,6 @@ public record Envelope(CipherFormat format, Encryption encryption, KeyHolder hol
                 fields[3], fields[4]);
     }
 
-    /** The lowest format level at which a site can store and decrypt an object. */
-    public static FormatLevel requiredLevel(ObjectAttributes attributes) {
-        return of(attributes).map(envelope -> envelope.format.level()).orElse(FormatLevel.BASE);
-    }
 
     /** The length of an object's stored bytes: its size and any authentication tags. */
     public static long storedSize(ObjectAttributes attributes, long size, List<Long> partSizes) {

@@ -23,14 +23,4 @@ public interface FormatLevels {
         }
     }
 
-    /**
-     * Refuses a feature while the level is too low for it.
-     *
-     * @param feature the subject of the message, such as "import"
-     */
-    default void require(FormatLevel level, String feature) throws ObjectStoreException.UpgradeUnfinished {
-        if (!current().isAtLeast(level)) {
-            throw new ObjectStoreException.UpgradeUnfinished(feature, level.number());
-        }
-    }
 }

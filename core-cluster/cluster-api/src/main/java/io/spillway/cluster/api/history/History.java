@@ -185,7 +185,7 @@ public interface History {
     }
 
     /** Returns the stored waves of mass changes. */
-    Optional<Waves> waves(ContainerRef bucket) throws ObjectStoreException;
+    Waves waves(ContainerRef bucket) throws ObjectStoreException;
 
     /** Stores a wave of mass changes in place of the open one, unless its start has been dismissed. */
     void recordWave(ContainerRef bucket, OpenWave wave) throws ObjectStoreException;

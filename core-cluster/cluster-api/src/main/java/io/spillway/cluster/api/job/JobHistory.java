@@ -4,7 +4,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.StateStore;
 import org.slf4j.LoggerFactory;
@@ -22,9 +21,6 @@ public final class JobHistory implements StateStore {
         this.stored = stored;
     }
 
-    public JobHistory(StateStore stored, FormatLevels unused) {
-        this(stored);
-    }
 
     @Override
     public Optional<String> find(String name) {

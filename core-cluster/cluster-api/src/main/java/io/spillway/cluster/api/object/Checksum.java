@@ -1,7 +1,6 @@
 package io.spillway.cluster.api.object;
 
 import java.util.HexFormat;
-import java.util.List;
 
 /**
  * A checksum of an object as the client asked for it.
@@ -22,9 +21,6 @@ public record Checksum(ChecksumAlgorithm algorithm, String value, Kind kind) {
         }
     }
 
-    public static boolean needLevel24(List<Checksum> checksums) {
-        return checksums.stream().anyMatch(checksum -> checksum.algorithm.needsLevel24());
-    }
 
     public byte[] bytes() {
         return HexFormat.of().parseHex(value);
@@ -49,10 +45,6 @@ public record Checksum(ChecksumAlgorithm algorithm, String value, Kind kind) {
             this.length = length;
         }
 
-        /** Whether format 23 cannot read this algorithm's name. */
-        public boolean needsLevel24() {
-            return compareTo(SHA256) > 0;
-        }
 
         /** Returns the length of a checksum in bytes. */
         public int length() {

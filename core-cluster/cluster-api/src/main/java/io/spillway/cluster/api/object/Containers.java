@@ -159,10 +159,6 @@ public interface Containers {
             }
         }
 
-        /** Whether a rule has a storage class that S3 lacks, which format 23 cannot read. */
-        public boolean namesTarget() {
-            return !Lifecycle.STORAGE_CLASSES.containsAll(parseRules().storageClasses());
-        }
 
         /** Returns the deadlines at which the lifecycle rules delete data. */
         public Deadlines deadlines() {

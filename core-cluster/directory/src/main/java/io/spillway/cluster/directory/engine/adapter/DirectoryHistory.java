@@ -108,8 +108,8 @@ public final class DirectoryHistory implements History, ProtectionQueue, LaterWr
     }
 
     @Override
-    public Optional<Waves> waves(ContainerRef bucket) throws ObjectStoreException {
-        return Optional.of(router.read(bucket, ContainerReads::waves));
+    public Waves waves(ContainerRef bucket) throws ObjectStoreException {
+        return router.read(bucket, ContainerReads::waves);
     }
 
     @Override

@@ -70,7 +70,7 @@ public final class BucketMoves {
         this.router = router;
         this.root = router.root();
         this.groups = groups;
-        this.history = new JobHistory(new DirectoryStateStore(router), router::level);
+        this.history = new JobHistory(new DirectoryStateStore(router));
     }
 
     /** Lets tests crash nodes between the steps. */
