@@ -250,7 +250,7 @@ public final class ClusterNode implements AutoCloseable {
         localChunks = new RecalledChunks(local, () -> ChunkScrubber.damagedOwners(directory),
                 () -> restoreLosses().hasList());
         arriving = resources.register(new ArrivingChunks(local, directory.stream()));
-        groupBalancer = new GroupBalancer(directory, () -> Marks.placementConditions(conscience),
+        groupBalancer = new GroupBalancer(directory.groups(), () -> Marks.placementConditions(conscience),
                 services.replaceAfter());
         configuration.member().ifPresent(this::startClusterTasks);
         restoreLosses = new RestoreLosses(directory.stateStore(), configuration.directory());

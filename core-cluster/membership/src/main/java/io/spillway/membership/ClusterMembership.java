@@ -1,5 +1,6 @@
 package io.spillway.membership;
 
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -28,7 +29,6 @@ import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.directory.engine.placement.NodeAdmission;
 import io.spillway.cluster.directory.engine.port.MemberDirectory;
-import io.spillway.cluster.directory.engine.recovery.DirectoryService;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.NodeCall;
@@ -210,7 +210,7 @@ public final class ClusterMembership implements AutoCloseable {
             }
             // A removed node may still ask whether it is a member.
             if (call.caller().filter(certificates()::isRevoked).isPresent()
-                    && !call.path().equals(DirectoryService.MEMBER_PATH)) {
+                    && !call.path().equals(DirectoryProtocol.MEMBER_PATH)) {
                 throw new RefusedCall(RefusedCall.FORBIDDEN, "this node was removed from the cluster; shut it down");
             }
             call.caller().ifPresent(invitations::confirm);

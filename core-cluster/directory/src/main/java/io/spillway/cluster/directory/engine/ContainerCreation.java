@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -36,7 +37,6 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.engine.placement.BucketPlacement;
 import io.spillway.cluster.directory.engine.placement.Groups;
-import io.spillway.cluster.directory.engine.recovery.DirectoryService;
 import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import io.spillway.cluster.directory.engine.routing.RoutedProposal;
 import io.spillway.cluster.directory.topology.GroupMap;
@@ -123,7 +123,7 @@ public final class ContainerCreation {
     private Outcome run(Command first) {
         if (!router.root().leads()) {
             return router.root().replica()
-                    .map(replica -> replica.proposals().runOnLeader(DirectoryService.CONTAINER_PATH, first,
+                    .map(replica -> replica.proposals().runOnLeader(DirectoryProtocol.CONTAINER_PATH, first,
                             () -> runAsLeader(first)))
                     .orElseGet(() -> forwardToRootLeader(first));
         }
@@ -171,7 +171,7 @@ public final class ContainerCreation {
     private Outcome forwardToRootLeader(Command first) {
         Outcome outcome = new RoutedProposal(router, router.newOperation(), Origin.APPLIANCE, first,
                 OptionalLong.empty())
-                .forward(GroupMap.ROOT_GROUP, DirectoryService.CONTAINER_PATH, Directory.PROPOSAL_TIMEOUT);
+                .forward(GroupMap.ROOT_GROUP, DirectoryProtocol.CONTAINER_PATH, Directory.PROPOSAL_TIMEOUT);
         boolean _ = router.root().catchUp();
         return outcome;
     }

@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.directory.engine.adapter.DirectoryStateStore;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -136,7 +137,7 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
         var router = new DirectoryRouter(new HostedGroups(settings, member, clock, ticks, random), settings, clock,
                 random,
                 DirectoryRouter.Scope.ALL);
-        Groups groups = new Groups(router);
+        Groups groups = new Groups(router, new DirectoryStateStore(router));
         DirectoryEngine engine = new DirectoryEngine(router, groups, new ContainerCreation(router, groups));
         engine.containers.resumePending();
         return engine;

@@ -13,7 +13,7 @@ import io.spillway.cluster.directory.raft.ReplicatedLogSettings;
 /**
  * The directory's configuration.
  *
- * @param folder holds its files; {@link DirectoryEngine#open} creates it if absent
+ * @param folder holds its files; it is created if absent
  * @param openFiles the maximum number of open container files; about 7 descriptors each, and up to 768 KiB of cache
  *     unless large and busy
  * @param flushEvery how often the files are synced, which bounds the log's length

@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.directory.engine.replica.Staging;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -57,6 +58,6 @@ class FileTransferTest {
                 LockSupport.parkNanos(1_000_000);
             }
         }, folder, gone)).isInstanceOf(IOException.class);
-        assertThat(folder.resolve(FileTransfer.SCRATCH_FOLDER)).isEmptyDirectory();
+        assertThat(folder.resolve(Staging.SCRATCH_FOLDER)).isEmptyDirectory();
     }
 }

@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.directory.engine.protocol.Retries;
 import io.spillway.cluster.directory.Writes;
 import java.io.File;
 import java.io.IOException;
@@ -39,7 +40,6 @@ import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.engine.NodesTogether.Node;
 import io.spillway.cluster.directory.engine.placement.Groups;
 import io.spillway.cluster.directory.engine.recovery.ForcedQuorum;
-import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
 import io.spillway.cluster.directory.engine.replica.GroupFolders;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.directory.topology.GroupMap.Group;
@@ -163,7 +163,7 @@ class ManyGroupsTest {
             Writes own = new Writes(new Random(100 + writers.size()));
             String prefix = writers.size() + "/";
             thread = Thread.ofVirtual().start(() -> {
-                for (int i = 0; !stopped && DirectoryGroup.pause(); i++) {
+                for (int i = 0; !stopped && Retries.pause(); i++) {
                     Outcome outcome = node.engine()
                             .propose(own.put(bucket, prefix + i, 10, new WriteCondition.IfAbsent()));
                     if (outcome instanceof Outcome.Written) {

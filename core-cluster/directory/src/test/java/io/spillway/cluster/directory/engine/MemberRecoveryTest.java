@@ -1,5 +1,8 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.directory.engine.replica.Staging;
+import io.spillway.cluster.directory.engine.replica.GroupFiles;
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import io.spillway.cluster.directory.Writes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,8 +35,6 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.engine.NodesTogether.Node;
-import io.spillway.cluster.directory.engine.recovery.DirectoryCopy;
-import io.spillway.cluster.directory.engine.recovery.DirectoryService;
 import io.spillway.cluster.directory.engine.recovery.FileTransfer;
 import io.spillway.cluster.directory.engine.recovery.ForcedQuorum;
 import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
@@ -131,9 +132,9 @@ class MemberRecoveryTest {
         });
         assertThatThrownBy(() -> b.join("b", "")).hasMessageContaining("repeat the command");
         Path idle = Files.createLink(folder.resolve("idle"),
-                file(DirectoryCopy.stagingFolder(b.path()), buckets.get(0)));
+                file(Staging.stagingFolder(b.path()), buckets.get(0)));
         Path busy = Files.createLink(folder.resolve("busy"),
-                file(DirectoryCopy.stagingFolder(b.path()), buckets.get(1)));
+                file(Staging.stagingFolder(b.path()), buckets.get(1)));
         if (!leaseHolds) {
             a.engine().group().flusher().releaseLease("b");
         }
@@ -160,12 +161,12 @@ class MemberRecoveryTest {
         CompletableFuture<Boolean> deliver = new CompletableFuture<>();
         NodeCall.Service real = a.engine().service();
         a.serveWith(call -> {
-            if (!call.path().equals(DirectoryService.SNAPSHOT_PATH)) {
+            if (!call.path().equals(DirectoryProtocol.SNAPSHOT_PATH)) {
                 real.serve(call);
                 return;
             }
             FileTransfer.send(damaged.value(), (copy, wanted) -> {
-                a.engine().group().files().snapshot(damaged).writeTo(copy, wanted);
+                a.engine().group().files().copyBucket(damaged, copy, wanted);
                 taken.complete(true);
                 deliver.join();
             }, a.path(), call.respond());
@@ -211,7 +212,7 @@ class MemberRecoveryTest {
         a.close();
         Files.delete(file(a.path(), bucket));
         a.open();
-        Path checkpoint = Files.createDirectories(DirectoryCopy.stagingFolder(c.path())).resolve("checkpoint");
+        Path checkpoint = Files.createDirectories(Staging.stagingFolder(c.path())).resolve("checkpoint");
         Files.writeString(checkpoint, "2 1000000 \n");
         CompletableFuture<Boolean> hadCheckpoint = new CompletableFuture<>();
         BlockingQueue<String> asked = new LinkedBlockingQueue<>();
@@ -236,7 +237,7 @@ class MemberRecoveryTest {
 
         assertThat(List.of(hadCheckpoint.get(), asked.take(), asked.take(), asked.take()))
                 .as("the checkpoint goes first, and the copy starts over at the missing file")
-                .isEqualTo(List.of(false, FileTransfer.WORK_INDEX_FILE, bucket.value(), FileTransfer.WORK_INDEX_FILE));
+                .isEqualTo(List.of(false, GroupFiles.WORK_INDEX_FILE, bucket.value(), GroupFiles.WORK_INDEX_FILE));
         assertThat(file(c.path(), bucket)).exists();
         assertThat(refusal.get()).contains("start the remaining node");
     }

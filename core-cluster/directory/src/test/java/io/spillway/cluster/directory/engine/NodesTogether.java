@@ -130,7 +130,7 @@ final class NodesTogether implements AutoCloseable {
         /** Balances groups and moves buckets whenever it leads the root. */
         void balance(Duration replaceAfter) {
             chores.forEach(PeriodicTask::close);
-            var balancer = new GroupBalancer(engine, () -> GroupPlanner.Conditions.NONE, replaceAfter);
+            var balancer = new GroupBalancer(engine.groups(), () -> GroupPlanner.Conditions.NONE, replaceAfter);
             chores = List.of(PeriodicTask.of("balance", Duration.ofMillis(300), balancer::run).start(),
                     PeriodicTask.of("move", Duration.ofMillis(100), engine.groups().moves()::run).start());
         }

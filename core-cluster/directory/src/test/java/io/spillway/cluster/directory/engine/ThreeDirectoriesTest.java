@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.directory.engine.replica.Staging;
 import io.spillway.cluster.directory.Writes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,7 +33,6 @@ import io.spillway.cluster.api.view.DirectoryRows;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.engine.NodesTogether.Node;
-import io.spillway.cluster.directory.engine.recovery.DirectoryCopy;
 import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import org.junit.jupiter.api.AfterEach;
@@ -334,7 +334,7 @@ class ThreeDirectoriesTest {
             }
             Files.createFile(live.resolve(MARK));
             // From the end back to the kill.
-            Files.createFile(live.resolve(DirectoryCopy.COMPLETE_MARKER));
+            Files.createFile(live.resolve(Staging.COMPLETE_MARKER));
             Files.move(kept, former);
             if (this != AFTER_THE_RENAMES) {
                 Files.move(live, fresh);

@@ -1,5 +1,7 @@
 package io.spillway.cluster.directory.engine.placement;
 
+import io.spillway.cluster.api.registry.StateStore;
+import io.spillway.cluster.directory.engine.routing.NodeCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -23,7 +25,6 @@ import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.container.ContainerReads;
-import io.spillway.cluster.directory.engine.adapter.DirectoryStateStore;
 import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import io.spillway.cluster.directory.engine.routing.RemoteGroup;
 import io.spillway.cluster.directory.engine.routing.RootView;
@@ -66,11 +67,11 @@ public final class BucketMoves {
 
     private record Failure(String message, long at) {}
 
-    BucketMoves(DirectoryRouter router, Groups groups) {
+    BucketMoves(DirectoryRouter router, Groups groups, StateStore state) {
         this.router = router;
         this.root = router.root();
         this.groups = groups;
-        this.history = new JobHistory(new DirectoryStateStore(router));
+        this.history = new JobHistory(state);
     }
 
     /** Lets tests crash nodes between the steps. */
@@ -226,7 +227,7 @@ public final class BucketMoves {
         }
         BucketHome settled = root.bucketHomeOf(bucket);
         BucketHome home = swapHome(bucket, settled, settled.copyingTo(request.to));
-        var move = new IncomingBucket.Move(bucket, home.move(), home.group());
+        var move = new NodeCalls.Move(bucket, home.move(), home.group());
         proposeStep(request.to, new Handoff(bucket, home.move(), Step.EXPECT));
         long deadline = System.nanoTime() + COPY_TIMEOUT.toNanos();
         // A round can end an earlier, long one, so only the second short round in a row proves a short backlog.
@@ -258,7 +259,7 @@ public final class BucketMoves {
                 lastPause.toMillis());
     }
 
-    private boolean stageOnDestination(Group destination, IncomingBucket.Move move, boolean frozen) throws IOException {
+    private boolean stageOnDestination(Group destination, NodeCalls.Move move, boolean frozen) throws IOException {
         try {
             return !destination.members().stream().gather(Gatherers.mapConcurrent(GroupPlanner.GROUP_SIZE, member -> {
                 try {
@@ -278,7 +279,7 @@ public final class BucketMoves {
         BucketHome home = root.bucketHomeOf(bucket);
         if (home.phase() == BucketHome.Phase.COPYING) {
             home = swapHome(bucket, home, home.aborted());
-            var move = new IncomingBucket.Move(bucket, home.move(), home.group());
+            var move = new NodeCalls.Move(bucket, home.move(), home.group());
             root.map().group(home.other()).members()
                     .forEach(member -> Thread.startVirtualThread(() -> discardStagedFile(member, move)));
         }
@@ -289,7 +290,7 @@ public final class BucketMoves {
         }
     }
 
-    private void discardStagedFile(Replica member, IncomingBucket.Move move) {
+    private void discardStagedFile(Replica member, NodeCalls.Move move) {
         try {
             root.others().nodeCallsTo(member.address(), RemoteGroup.TIMEOUT).unstage(move);
         } catch (IOException e) {

@@ -10,7 +10,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.routing.RootView;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.directory.topology.GroupMap.Group;
@@ -37,10 +36,10 @@ public final class GroupBalancer {
     private final Set<Integer> changingGroups = ConcurrentHashMap.newKeySet();
 
     /** @param replaceAfter how long a member may be missing */
-    public GroupBalancer(DirectoryEngine directory, Supplier<GroupPlanner.Conditions> conditions,
+    public GroupBalancer(Groups groups, Supplier<GroupPlanner.Conditions> conditions,
             Duration replaceAfter) {
-        this.groups = directory.groups();
-        this.root = directory.router().root();
+        this.groups = groups;
+        this.root = groups.root();
         this.conditions = conditions;
         this.replaceAfter = replaceAfter;
     }

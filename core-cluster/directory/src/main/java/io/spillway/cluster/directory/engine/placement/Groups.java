@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine.placement;
 
+import io.spillway.cluster.api.registry.StateStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +27,6 @@ import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.engine.GroupMember;
-import io.spillway.cluster.directory.engine.adapter.DirectoryStateStore;
 import io.spillway.cluster.directory.engine.recovery.ForcedQuorum;
 import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
 import io.spillway.cluster.directory.engine.replica.ReadBarrier;
@@ -56,16 +56,22 @@ public final class Groups {
 
     private final DirectoryRouter router;
     private final RootView root;
+    private final StateStore state;
     private final BucketMoves moves;
     private volatile boolean mayLead = true;
     private volatile List<NodeCalls.Report> reports = List.of();
     private volatile Set<NodeId> copyingPeers = Set.of();
     private volatile Map<NodeId, Set<Integer>> stalledPeers = Map.of();
 
-    public Groups(DirectoryRouter router) {
+    public Groups(DirectoryRouter router, StateStore state) {
         this.router = router;
         this.root = router.root();
-        this.moves = new BucketMoves(router, this);
+        this.state = state;
+        this.moves = new BucketMoves(router, this, state);
+    }
+
+    RootView root() {
+        return root;
     }
 
     /**
@@ -325,7 +331,7 @@ public final class Groups {
 
         try {
             // Chunks of lost writes must not be swept as orphans, and another site may be ahead now.
-            new RestoreLosses(new DirectoryStateStore(router), router.settings().folder())
+            new RestoreLosses(state, router.settings().folder())
                     .publishRecovery(router.clock().instant());
             for (NamespaceCommand fence : ForcedQuorum.siteFenceCommands(root.namespace())) {
                 Outcome.Applied _ = router.propose(fence).applied();

@@ -1,5 +1,8 @@
 package io.spillway.cluster.directory.engine.placement;
 
+import io.spillway.cluster.directory.engine.replica.Staging;
+import io.spillway.cluster.directory.engine.replica.HandoffFiles;
+import io.spillway.cluster.directory.engine.routing.NodeCalls.Move;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -14,24 +17,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Predicate;
 
-import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.directory.FileCommand.Handoff;
 import io.spillway.cluster.directory.FileCommand.Handoff.Step;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.HandoffState;
 import io.spillway.cluster.directory.engine.recovery.CopySources;
-import io.spillway.cluster.directory.engine.recovery.FileTransfer;
 import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
-import io.spillway.cluster.directory.engine.replica.GroupFiles;
 import io.spillway.cluster.directory.engine.routing.LeaderCalls;
 import io.spillway.cluster.directory.engine.routing.RemoteGroup;
 import io.spillway.cluster.directory.engine.routing.RootFeed;
-import io.spillway.cluster.directory.group.WorkIndex;
-import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.sqlite.Database;
-import io.spillway.cluster.directory.sqlite.VolumeFailedException;
 import io.spillway.cluster.link.RefusedCall;
 
 /**
@@ -50,15 +45,13 @@ public final class IncomingBucket {
     private long reachedIndex = -1;
     private volatile boolean cancelled;
 
-    public record Move(ContainerRef bucket, long number, int source) {}
-
-    public IncomingBucket(Move move, DirectoryGroup destination, RemoteGroup leaderCalls) throws IOException {
+    public IncomingBucket(Move move, DirectoryGroup destination, RemoteGroup source) throws IOException {
         this.move = move;
         this.destination = destination;
-        this.leaderCalls = leaderCalls.leaderCalls();
-        this.sources = leaderCalls.copySources("move-" + UUID.randomUUID(),
+        this.leaderCalls = source.leaderCalls();
+        this.sources = new CopySources(source.clientNamed("move-" + UUID.randomUUID()), source.addresses(),
                 () -> !cancelled && !destination.isClosed() && destination.diskSpace().hasSpaceForInline());
-        this.file = FileTransfer.newScratchFile(destination.settings().folder());
+        this.file = Staging.newScratchFile(destination.settings().folder());
     }
 
     public boolean isFor(Move other) {
@@ -102,7 +95,7 @@ public final class IncomingBucket {
             }
             Database.sync(file);
             if (complete) {
-                Path ready = stagedPath(destination.files(), move.bucket, move.number);
+                Path ready = HandoffFiles.stagedPath(destination.files(), move.bucket(), move.number());
                 Files.move(file, ready, StandardCopyOption.ATOMIC_MOVE);
                 Database.syncFolderOf(ready);
                 Thread.startVirtualThread(sources::release);
@@ -119,8 +112,8 @@ public final class IncomingBucket {
 
     private void fetch() throws IOException {
         long base = leaderCalls.applied();
-        sources.fetch(move.bucket.value(), base, OptionalLong.empty(), file);
-        try (ContainerFile copy = ContainerFile.open(file, move.bucket)) {
+        sources.fetch(move.bucket().value(), base, OptionalLong.empty(), file);
+        try (ContainerFile copy = ContainerFile.open(file, move.bucket())) {
             if (!copy.handoff().isServing()) {
                 throw new IOException("the bucket was frozen before this node had a copy");
             }
@@ -129,13 +122,13 @@ public final class IncomingBucket {
     }
 
     private boolean catchUp() throws IOException {
-        try (ContainerFile copy = ContainerFile.open(file, move.bucket)) {
+        try (ContainerFile copy = ContainerFile.open(file, move.bucket())) {
             LeaderCalls.Entries next;
             do {
-                next = leaderCalls.entries(move.bucket, reachedIndex);
+                next = leaderCalls.entries(move.bucket(), reachedIndex);
                 for (RootFeed.Entry entry : next.entries()) {
                     ContainerFile.Applied _ = copy.apply(entry.position(), entry.decoded());
-                    if (copy.handoff().equals(new HandoffState(move.number, Step.FREEZE))) {
+                    if (copy.handoff().equals(new HandoffState(move.number(), Step.FREEZE))) {
                         return true;
                     }
                 }
@@ -148,54 +141,10 @@ public final class IncomingBucket {
     public synchronized void cancel() {
         cancelled = true;
         var _ = round.whenCompleteAsync((complete, _) -> {
-            delete(file);
+            HandoffFiles.delete(file);
             if (!Objects.equals(complete, true)) {
                 sources.release();
             }
         }, Thread::startVirtualThread);
-    }
-
-    private static Path stagedPath(GroupFiles files, ContainerRef bucket, long move) {
-        return files.index().logged().path().resolveSibling("incoming-" + bucket.value() + "-" + move + ".db");
-    }
-
-    /** Puts the file in place to which a step is then applied. A replay finds it there, and changes nothing. */
-    public static void beforeApply(GroupFiles files, Handoff handoff, LogPosition position) {
-        ContainerRef bucket = handoff.container();
-        Path ready = stagedPath(files, bucket, handoff.move());
-        LogPosition before = new LogPosition(position.term(), position.index() - 1);
-        Predicate<Predicate<ContainerFile>> fileIs = state -> files.containers().exists(bucket)
-                && files.containers().withOpenFile(bucket,
-                        file -> file.appliedIndex() < position.index() && state.test(file));
-        switch (handoff.step()) {
-            case EXPECT -> {
-                if (fileIs.test(file -> file.work().dropped()) || !files.containers().exists(bucket)
-                        && files.index().fileState(bucket) != WorkIndex.FileState.MADE
-                        && !files.index().isAhead(bucket, position.index())) {
-                    Path placeholder = ready.resolveSibling("incoming.db");
-                    delete(placeholder);
-                    HandoffState.createPlaceholder(placeholder, handoff, before);
-                    files.containers().swapFileWhenIdle(bucket, placeholder);
-                }
-            }
-            case ADOPT -> {
-                if (Files.exists(ready)
-                        && fileIs.test(file -> file.handoff().equals(new HandoffState(handoff.move(), Step.EXPECT)))) {
-                    HandoffState.setAppliedPosition(ready, before);
-                    files.containers().swapFileWhenIdle(bucket, ready);
-                }
-            }
-            case RESUME, EVICT -> delete(ready);
-            case FREEZE -> {
-            }
-        }
-    }
-
-    private static void delete(Path file) {
-        try {
-            Database.deleteWithCompanions(file);
-        } catch (IOException e) {
-            throw VolumeFailedException.ofCreateFailure(file, e);
-        }
     }
 }

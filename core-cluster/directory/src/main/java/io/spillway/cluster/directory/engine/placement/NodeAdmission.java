@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine.placement;
 
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -8,13 +9,11 @@ import java.util.Optional;
 import io.spillway.cluster.directory.Directory;
 import io.spillway.cluster.directory.command.RemoteCalls;
 import io.spillway.cluster.directory.engine.GroupMember;
-import io.spillway.cluster.directory.engine.port.MemberDirectory;
 import io.spillway.cluster.directory.engine.recovery.CopySources;
 import io.spillway.cluster.directory.engine.recovery.DirectoryCopy;
 import io.spillway.cluster.directory.engine.recovery.DirectoryMigration;
 import io.spillway.cluster.directory.engine.recovery.OtherMembers;
 import io.spillway.cluster.directory.engine.replica.GroupFolders;
-import io.spillway.cluster.directory.engine.routing.GroupService;
 import io.spillway.cluster.directory.engine.routing.LeaderCalls;
 import io.spillway.cluster.directory.engine.routing.RootView;
 import io.spillway.cluster.directory.topology.GroupMap;
@@ -31,7 +30,7 @@ public final class NodeAdmission {
             throws IOException {
         try (OtherMembers others = new OtherMembers(joining)) {
             LeaderCalls leader = RemoteCalls.createProxy(LeaderCalls.class, request -> {
-                try (NodeClient.StreamedResponse answer = others.askLeader(nodes, GroupService.LEADER_PATH, request,
+                try (NodeClient.StreamedResponse answer = others.askLeader(nodes, DirectoryProtocol.LEADER_PATH, request,
                         Directory.PROPOSAL_TIMEOUT)) {
                     return answer.body().readAllBytes();
                 }
@@ -62,7 +61,7 @@ public final class NodeAdmission {
 
     /**
      * Copies the directory of a group to a node that is to join it, before it is opened there. After that,
-     * {@link MemberDirectory#join}.
+     * {@code MemberDirectory.join}.
      *
      * @param members where the members of the group are
      */

@@ -1,5 +1,7 @@
 package io.spillway.cluster.directory.engine.recovery;
 
+import io.spillway.cluster.directory.engine.replica.Staging;
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,7 +16,6 @@ import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.engine.GroupMember;
-import io.spillway.cluster.directory.engine.port.MemberDirectory;
 import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
@@ -90,7 +91,7 @@ public final class CatchUp {
 
     private void discardUnfinishedCopy() throws IOException {
         synchronized (group) {
-            FileTrees.delete(DirectoryCopy.stagingFolder(group.settings().folder()));
+            FileTrees.delete(Staging.stagingFolder(group.settings().folder()));
         }
     }
 
@@ -117,7 +118,7 @@ public final class CatchUp {
         while (!group.isClosed()) {
             try {
                 Path folder = group.settings().folder();
-                DirectoryCopy.finishInstall(folder);
+                Staging.finishInstall(folder);
                 CopySources sources = copySourcesOf(knownMembers());
                 sources.renewLease();
                 // Only the leader can replace a log that may still be open, since its end is unknown.
@@ -149,7 +150,7 @@ public final class CatchUp {
     /** Waits at most until the lease expires. A later copy takes the lease over, since it has the same holder. */
     private void releaseOnceCurrent(CopySources sources) {
         long copied = fileGeneration;
-        long expiry = System.nanoTime() + DirectoryService.LOG_RETENTION_LEASE.toNanos();
+        long expiry = System.nanoTime() + DirectoryProtocol.LOG_RETENTION_LEASE.toNanos();
         boolean current = false;
         while (!group.isClosed() && !copying.get() && fileGeneration == copied && expiry - System.nanoTime() > 0) {
             if (current) {
@@ -175,7 +176,7 @@ public final class CatchUp {
         return new CopySources(group.others().orElseThrow(), members, () -> !group.isClosed());
     }
 
-    /** Implements {@link MemberDirectory#join}. */
+    /** Implements {@code MemberDirectory.join}. */
     public void join(GroupMember joining, List<NodeAddress> members, String replaced, BooleanSupplier needless)
             throws IOException {
         seedMembers = members;
@@ -185,7 +186,7 @@ public final class CatchUp {
             sources.renewLease();
             try {
                 sources.askLeader(
-                        DirectoryService.JOIN_PATH + "?name=" + joining.name() + "&address=" + joining.address()
+                        DirectoryProtocol.JOIN_PATH + "?name=" + joining.name() + "&address=" + joining.address()
                                 + "&replaces=" + replaced)
                         .close();
             } finally {

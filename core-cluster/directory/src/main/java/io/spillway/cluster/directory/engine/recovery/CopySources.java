@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine.recovery;
 
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
@@ -30,7 +31,7 @@ public final class CopySources {
     /** Bounds the wait for a frozen member while the group may have no quorum. */
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration LEASE_TIMEOUT = Duration.ofSeconds(3);
-    private static final Duration RENEW_EVERY = DirectoryService.LOG_RETENTION_LEASE.dividedBy(10);
+    private static final Duration RENEW_EVERY = DirectoryProtocol.LOG_RETENTION_LEASE.dividedBy(10);
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
 
     /** Failures in a row without progress; an election or the restart of a node takes fewer. */
@@ -84,7 +85,7 @@ public final class CopySources {
     /** Takes or renews the lease, and learns of new members. */
     void renewLease() {
         leasedAt = OptionalLong.of(System.nanoTime());
-        List<NodeAddress> _ = callMembers(List.copyOf(members), DirectoryService.HOLD_PATH);
+        List<NodeAddress> _ = callMembers(List.copyOf(members), DirectoryProtocol.HOLD_PATH);
     }
 
     private String holder() {
@@ -93,8 +94,8 @@ public final class CopySources {
 
     /** A member that misses both attempts keeps its log and dropped files until the lease expires. */
     public void release() {
-        List<NodeAddress> missed = callMembers(List.copyOf(members), DirectoryService.RELEASE_PATH);
-        List<NodeAddress> _ = callMembers(missed, DirectoryService.RELEASE_PATH);
+        List<NodeAddress> missed = callMembers(List.copyOf(members), DirectoryProtocol.RELEASE_PATH);
+        List<NodeAddress> _ = callMembers(missed, DirectoryProtocol.RELEASE_PATH);
     }
 
     /** Returns the members that did not answer. */
@@ -172,7 +173,7 @@ public final class CopySources {
 
     private NodeClient.StreamedResponse askPosition(Duration timeout) throws IOException {
         return others.askLeader(candidates(),
-                DirectoryService.POSITION_PATH + "?name=" + holder() + followerParameters(), timeout);
+                DirectoryProtocol.POSITION_PATH + "?name=" + holder() + followerParameters(), timeout);
     }
 
     NodeClient.StreamedResponse askLeader(String path) throws IOException {
@@ -187,7 +188,7 @@ public final class CopySources {
      * @throws RefusedCall with GONE if the copy must do without the file
      */
     public void fetch(String name, long applied, OptionalLong have, Path file) throws IOException {
-        String path = DirectoryService.SNAPSHOT_PATH + "?file=" + name + "&applied=" + applied
+        String path = DirectoryProtocol.SNAPSHOT_PATH + "?file=" + name + "&applied=" + applied
                 + (have.isPresent() ? "&have=" + have.getAsLong() : "") + followerParameters();
         IOException failure = new ConnectException("there is no other node");
         for (NodeAddress member : candidates()) {

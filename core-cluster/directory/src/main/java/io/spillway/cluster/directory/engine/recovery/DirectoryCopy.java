@@ -1,11 +1,12 @@
 package io.spillway.cluster.directory.engine.recovery;
 
+import io.spillway.cluster.directory.engine.replica.Staging;
+import io.spillway.cluster.directory.engine.replica.GroupFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -17,12 +18,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.api.state.LogPosition;
-import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.link.NodeClient;
@@ -38,11 +37,8 @@ import org.slf4j.LoggerFactory;
  * keeps the log since the base. Otherwise it takes a new base, and fetches only the files that have changed.
  */
 public final class DirectoryCopy {
-    public static final String COMPLETE_MARKER = "copied";
 
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryCopy.class);
-    private static final String RAFT = "raft";
-    private static final String CHECKPOINT = "checkpoint";
     private static final Duration REPORT_EVERY = Duration.ofSeconds(30);
 
     private final CopySources sources;
@@ -53,7 +49,7 @@ public final class DirectoryCopy {
     public DirectoryCopy(CopySources sources, Path folder) {
         this.sources = sources;
         this.folder = folder;
-        this.staging = stagingFolder(folder);
+        this.staging = Staging.stagingFolder(folder);
     }
 
     /** The work index and all buckets up to {@code done} have reached the base. Losing this file only costs time. */
@@ -77,38 +73,34 @@ public final class DirectoryCopy {
     /** @param durable the source has every later entry, and the files of buckets that were dropped later */
     private record SourceLog(LogPosition applied, long durable) {}
 
-    public static Path stagingFolder(Path folder) {
-        return folder.resolveSibling(folder.getFileName() + "-copy");
-    }
-
     /** The old directory stays as it is until the copy is complete. */
     public void run() throws IOException {
-        finishInstall(folder);
+        Staging.finishInstall(folder);
         sources.renewLease();
-        install(folder, fetchAll());
+        Staging.install(folder, fetchAll());
     }
 
     private LogPosition fetchAll() throws IOException {
         SourceLog source = sourceLog();
         // A follower may not have reached the base or the files that came from an earlier source.
-        Optional<Checkpoint> resumed = Checkpoint.read(staging.resolve(CHECKPOINT))
+        Optional<Checkpoint> resumed = Checkpoint.read(staging.resolve(Staging.CHECKPOINT))
                 .filter(last -> !sources.usesFollower() && last.base.index() >= source.durable);
         // The new base can be earlier, so no crash may leave the old checkpoint beside the new files.
-        if (resumed.isEmpty() && Files.deleteIfExists(staging.resolve(CHECKPOINT))) {
-            Database.syncFolderOf(staging.resolve(CHECKPOINT));
+        if (resumed.isEmpty() && Files.deleteIfExists(staging.resolve(Staging.CHECKPOINT))) {
+            Database.syncFolderOf(staging.resolve(Staging.CHECKPOINT));
         }
         Checkpoint from = resumed.orElse(new Checkpoint(source.applied, ""));
         long base = from.base.index();
-        if (resumed.isEmpty() || !Files.exists(staging.resolve(FileTransfer.WORK_INDEX_FILE))) {
-            sources.fetch(FileTransfer.WORK_INDEX_FILE, base, OptionalLong.empty(),
-                    staging.resolve(FileTransfer.WORK_INDEX_FILE));
-            from.write(staging.resolve(CHECKPOINT));
+        if (resumed.isEmpty() || !Files.exists(staging.resolve(GroupFiles.WORK_INDEX_FILE))) {
+            sources.fetch(GroupFiles.WORK_INDEX_FILE, base, OptionalLong.empty(),
+                    staging.resolve(GroupFiles.WORK_INDEX_FILE));
+            from.write(staging.resolve(Staging.CHECKPOINT));
         }
         fetchBuckets(from);
-        sources.fetch(FileTransfer.NAMESPACE_FILE, base, OptionalLong.empty(),
-                staging.resolve(FileTransfer.NAMESPACE_FILE));
-        boolean _ = fetchIfPresent(FileTransfer.RESTORED_MARK_FILE, base, OptionalLong.empty(),
-                staging.resolve(FileTransfer.RESTORED_MARK_FILE));
+        sources.fetch(GroupFiles.NAMESPACE_FILE, base, OptionalLong.empty(),
+                staging.resolve(GroupFiles.NAMESPACE_FILE));
+        boolean _ = fetchIfPresent(GroupFiles.RESTORED_MARK_FILE, base, OptionalLong.empty(),
+                staging.resolve(GroupFiles.RESTORED_MARK_FILE));
         if (sourceLog().durable > base) {
             throw new IOException(
                     "the source has not kept the Raft log since the copy began; if this repeats, give it more disk"
@@ -127,7 +119,7 @@ public final class DirectoryCopy {
     /** The log creates the buckets that the work index does not list yet. */
     private void fetchBuckets(Checkpoint from) throws IOException {
         List<ContainerRef> buckets;
-        try (WorkIndex index = WorkIndex.open(staging.resolve(FileTransfer.WORK_INDEX_FILE), false)) {
+        try (WorkIndex index = WorkIndex.open(staging.resolve(GroupFiles.WORK_INDEX_FILE), false)) {
             buckets = index.containersWithFiles();
         }
         Path containers = Files.createDirectories(staging.resolve("containers"));
@@ -139,7 +131,7 @@ public final class DirectoryCopy {
                 current.add(file);
             } else if (fetchIfPresent(ref.value(), from.base.index(), appliedIndex(file, ref), file)) {
                 current.add(file);
-                new Checkpoint(from.base, ref.value()).write(staging.resolve(CHECKPOINT));
+                new Checkpoint(from.base, ref.value()).write(staging.resolve(Staging.CHECKPOINT));
                 sources.recordProgress();
             } else {
                 LOG.warn("No reachable node has an intact file of bucket {}; continuing without it", ref);
@@ -176,50 +168,6 @@ public final class DirectoryCopy {
                 Database.syncFolderOf(file);
             }
             return false;
-        }
-    }
-
-    /** Replaces the directory by the staged files. The member's last vote stays. */
-    static void install(Path folder, LogPosition base) throws IOException {
-        Path staging = stagingFolder(folder);
-        FileTrees.delete(staging.resolve(RAFT));
-        if (Files.exists(folder.resolve(RAFT))) {
-            copyTree(folder.resolve(RAFT), staging.resolve(RAFT));
-        }
-        ReplicatedLog.resetAfter(staging.resolve(RAFT), base);
-        FileTrees.walk(staging).forEach(Database::sync);
-        Files.deleteIfExists(staging.resolve(CHECKPOINT));
-        // The marker is written last, so after a power cut it proves that everything else is on disk.
-        Files.writeString(staging.resolve(COMPLETE_MARKER), "");
-        Database.syncFolderOf(staging.resolve(COMPLETE_MARKER));
-        finishInstall(folder);
-    }
-
-    /** Moves a complete staged copy into place, including one left by a crash. */
-    public static void finishInstall(Path folder) throws IOException {
-        Path fresh = stagingFolder(folder);
-        Path former = folder.resolveSibling(folder.getFileName() + "-former");
-        if (Files.exists(fresh.resolve(COMPLETE_MARKER))) {
-            if (Files.exists(folder)) {
-                FileTrees.delete(former);
-                Files.move(folder, former, StandardCopyOption.ATOMIC_MOVE);
-            }
-            Files.move(fresh, folder, StandardCopyOption.ATOMIC_MOVE);
-            Database.syncFolderOf(folder);
-            Files.delete(folder.resolve(COMPLETE_MARKER));
-        }
-        FileTrees.delete(folder.resolve(FileTransfer.SCRATCH_FOLDER));
-        FileTrees.delete(former);
-    }
-
-    private static void copyTree(Path from, Path to) throws IOException {
-        try (Stream<Path> tree = Files.walk(from)) {
-            for (Path path : tree.toList()) {
-                // The old log segments are no longer needed.
-                if (!path.getFileName().toString().startsWith("log_")) {
-                    Files.copy(path, to.resolve(from.relativize(path)));
-                }
-            }
         }
     }
 }

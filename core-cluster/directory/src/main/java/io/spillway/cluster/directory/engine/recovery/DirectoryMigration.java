@@ -1,5 +1,7 @@
 package io.spillway.cluster.directory.engine.recovery;
 
+import io.spillway.cluster.directory.engine.replica.Staging;
+import io.spillway.cluster.directory.engine.replica.GroupFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,9 +58,9 @@ public final class DirectoryMigration {
         groups.addAll(folders.labelled());
         for (int group : groups) {
             Path folder = folders.of(group);
-            DirectoryCopy.finishInstall(folder);
+            Staging.finishInstall(folder);
             if (Files.exists(folder.resolve("containers"))) {
-                migrate(folder.resolve(FileTransfer.NAMESPACE_FILE), NamespaceSchema.FORMAT);
+                migrate(folder.resolve(GroupFiles.NAMESPACE_FILE), NamespaceSchema.FORMAT);
                 for (Path file : FileTrees.walk(folder.resolve("containers"))) {
                     if (file.toString().endsWith(".db")) {
                         migrate(file, ContainerSchema.FORMAT);
@@ -99,7 +101,7 @@ public final class DirectoryMigration {
 
     private static void fetchNamespace(CopySources sources, Path copy) throws IOException {
         try {
-            sources.fetch(FileTransfer.NAMESPACE_FILE, 0, OptionalLong.empty(), copy);
+            sources.fetch(GroupFiles.NAMESPACE_FILE, 0, OptionalLong.empty(), copy);
         } catch (RefusedCall e) {
             // Only format 23 lacks the route.
             if (e.status() != RefusedCall.NOT_FOUND) {

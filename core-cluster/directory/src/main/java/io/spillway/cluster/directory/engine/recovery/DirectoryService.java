@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine.recovery;
 
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -28,23 +29,7 @@ import io.spillway.cluster.link.RefusedCall;
 
 /** Handles directory calls from other members. Any member serves copies; only the leader serves the rest. */
 public final class DirectoryService implements NodeCall.Service {
-    public static final String PATH = "/directory/";
-    public static final String READ_INDEX = PATH + "read-index";
-    public static final String PROPOSE_PATH = PATH + "propose";
-    public static final String CONTAINER_PATH = PATH + "container";
-    static final String JOIN_PATH = PATH + "join";
-    public static final String MEMBER_PATH = PATH + "member";
-    static final String HOLD_PATH = PATH + "hold";
-    static final String RELEASE_PATH = PATH + "release";
-    static final String POSITION_PATH = PATH + "position";
-    public static final String SNAPSHOT_PATH = PATH + "snapshot";
-    static final String INTACT_PATH = PATH + "intact";
 
-    /** How long the log is retained for a stalled copy: long enough to restart its node. */
-    static final Duration LOG_RETENTION_LEASE = Duration.ofMinutes(10);
-
-    /** This lease duration is for holders on this node, which release their lease explicitly. */
-    static final Duration UNTIL_RELEASED = Duration.ofDays(365);
     /** Larger than any encoded operation. */
     private static final int MAX_REQUEST_BYTES = 4 << 20;
 
@@ -61,22 +46,22 @@ public final class DirectoryService implements NodeCall.Service {
     @Override
     public void serve(NodeCall call) throws IOException {
         switch (call.path()) {
-            case HOLD_PATH -> {
-                LogPosition _ = group.flusher().leaseLog(leaseHolderOf(call), LOG_RETENTION_LEASE);
+            case DirectoryProtocol.HOLD_PATH -> {
+                LogPosition _ = group.flusher().leaseLog(leaseHolderOf(call), DirectoryProtocol.LOG_RETENTION_LEASE);
                 call.respond(200, group.members().stream().map(member -> GroupMember.addressOf(member) + "\n")
                         .collect(Collectors.joining()).getBytes(StandardCharsets.UTF_8));
             }
-            case RELEASE_PATH -> {
+            case DirectoryProtocol.RELEASE_PATH -> {
                 group.flusher().releaseLease(leaseHolderOf(call));
                 call.respond(200, new byte[0]);
             }
-            case INTACT_PATH -> {
+            case DirectoryProtocol.INTACT_PATH -> {
                 requireApplied(call);
                 call.respond(200, FileRepairs.encodeLocalState(group, new ContainerRef(call.parameter("file")
                         .orElse(""))));
             }
-            case POSITION_PATH -> sendPosition(call);
-            case SNAPSHOT_PATH -> sendSnapshot(call);
+            case DirectoryProtocol.POSITION_PATH -> sendPosition(call);
+            case DirectoryProtocol.SNAPSHOT_PATH -> sendSnapshot(call);
             default -> serveAsLeader(call);
         }
     }
@@ -98,7 +83,7 @@ public final class DirectoryService implements NodeCall.Service {
         } else if (group.catchUp().isCopying() || group.isClosed()) {
             throw new RefusedCall(RefusedCall.BUSY, "the other node is copying the metadata itself, or is stopping");
         }
-        LogPosition applied = group.flusher().leaseLog(leaseHolderOf(call), LOG_RETENTION_LEASE);
+        LogPosition applied = group.flusher().leaseLog(leaseHolderOf(call), DirectoryProtocol.LOG_RETENTION_LEASE);
         if (discarded.isPresent() && !discarded.get().isSupersededBy(applied, group.log().memberSets())) {
             throw new RefusedCall(RefusedCall.PRECONDITION_FAILED,
                     "the other node has applied entry %d and knows the members %s; this node has entry %d and knows %s"
@@ -112,18 +97,18 @@ public final class DirectoryService implements NodeCall.Service {
     private void serveAsLeader(NodeCall call) throws IOException {
         requireLeadership();
         switch (call.path()) {
-            case READ_INDEX -> call.respond(200, group.readIndex().encode());
-            case PROPOSE_PATH -> {
+            case DirectoryProtocol.READ_INDEX -> call.respond(200, group.readIndex().encode());
+            case DirectoryProtocol.PROPOSE_PATH -> {
                 Operation operation = readOperation(call);
                 call.respond(200, CommandCodec.encode(group.proposals().propose(operation.id(),
                         operation.origin().orElse(Origin.APPLIANCE),
                         operation.command(), requestedTimeout(call))));
             }
-            case CONTAINER_PATH ->
+            case DirectoryProtocol.CONTAINER_PATH ->
                 call.respond(200, CommandCodec.encode(containers.begin(readOperation(call).command())));
 
-            case JOIN_PATH -> join(call);
-            case MEMBER_PATH -> call.respond(200, Boolean.toString(groups.isListed(leaseHolderOf(call)))
+            case DirectoryProtocol.JOIN_PATH -> join(call);
+            case DirectoryProtocol.MEMBER_PATH -> call.respond(200, Boolean.toString(groups.isListed(leaseHolderOf(call)))
                     .getBytes(StandardCharsets.US_ASCII));
             default -> throw new RefusedCall(RefusedCall.NOT_FOUND, "the directory has no " + call.path());
         }
@@ -150,9 +135,9 @@ public final class DirectoryService implements NodeCall.Service {
         GroupFiles files = group.files();
         FileTransfer.Snapshot snapshot;
         switch (name) {
-            case FileTransfer.WORK_INDEX_FILE -> snapshot = files.index().logged()::copyTo;
-            case FileTransfer.NAMESPACE_FILE -> snapshot = files.namespace().logged()::copyTo;
-            case FileTransfer.RESTORED_MARK_FILE -> {
+            case GroupFiles.WORK_INDEX_FILE -> snapshot = files.index().logged()::copyTo;
+            case GroupFiles.NAMESPACE_FILE -> snapshot = files.namespace().logged()::copyTo;
+            case GroupFiles.RESTORED_MARK_FILE -> {
                 if (!Files.exists(folder.resolve(name))) {
                     throw missingFileError(call, name);
                 }
@@ -164,7 +149,7 @@ public final class DirectoryService implements NodeCall.Service {
                     call.respond(200, FileTransfer.unchanged());
                     return;
                 }
-                snapshot = files.snapshot(ref);
+                snapshot = (copy, wanted) -> files.copyBucket(ref, copy, wanted);
             }
         }
         FileTransfer.send(name,
@@ -192,7 +177,7 @@ public final class DirectoryService implements NodeCall.Service {
     private RefusedCall missingFileError(NodeCall call, String name) {
         boolean isOnlySource = DiscardedLog.fromParameters(call).isPresent();
         boolean isGone = group.leads() || isOnlySource
-                && (name.equals(FileTransfer.RESTORED_MARK_FILE)
+                && (name.equals(GroupFiles.RESTORED_MARK_FILE)
                         || group.files().containers().isAbandoned(new ContainerRef(name)));
         return new RefusedCall(isGone ? RefusedCall.GONE : RefusedCall.CONFLICT,
                 "the other node has no intact file " + name + (isOnlySource && !isGone

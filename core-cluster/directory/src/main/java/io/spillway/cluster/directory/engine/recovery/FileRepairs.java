@@ -1,14 +1,12 @@
 package io.spillway.cluster.directory.engine.recovery;
 
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -18,11 +16,7 @@ import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.FileCommand;
 import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.Refusal;
-import io.spillway.cluster.directory.command.CommandCodec;
-import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.ContainerFiles;
-import io.spillway.cluster.directory.container.ContainerWork;
 import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
 import io.spillway.cluster.directory.engine.replica.GroupApplier;
@@ -215,7 +209,7 @@ public final class FileRepairs implements GroupApplier.DamageHandler {
             try {
                 byte[] answer = others.client(member).call("GET",
                         others.withGroupParameter(
-                                DirectoryService.INTACT_PATH + "?file=" + ref + "&applied=" + applied),
+                                DirectoryProtocol.INTACT_PATH + "?file=" + ref + "&applied=" + applied),
                         new byte[0],
                         REQUEST_TIMEOUT);
                 FileAvailability theirs = FileAvailability.values()[answer[0]];
@@ -230,23 +224,5 @@ public final class FileRepairs implements GroupApplier.DamageHandler {
             }
         }
         return found;
-    }
-
-    /** An abandoned bucket has no background work, and can only be dropped. */
-    public static List<byte[]> applyAbandoned(ContainerRef ref, List<Operation> operations,
-            Map<ContainerRef, ContainerWork> works) {
-        List<byte[]> outcomes = new ArrayList<>();
-        for (Operation operation : operations) {
-            boolean drops = operation.command() instanceof FileCommand.DropFile;
-            boolean applies = drops || operation.command() instanceof FileCommand.AbandonFile;
-            if (applies) {
-                works.put(ref, new ContainerWork(0, 0, OptionalLong.empty(), 0, 0, false, false, false, true, drops));
-            }
-            outcomes.add(CommandCodec.encode(
-                    applies
-                            ? new Outcome.Done()
-                            : new Outcome.Refused(new Refusal.Damaged(ContainerFiles.LOST_BUCKET_MESSAGE))));
-        }
-        return outcomes;
     }
 }

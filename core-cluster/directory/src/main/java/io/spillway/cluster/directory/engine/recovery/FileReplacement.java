@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine.recovery;
 
+import io.spillway.cluster.directory.engine.replica.Staging;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,8 @@ final class FileReplacement {
      * If the backlog is still long then, the bucket is written faster than it catches up, and the applier must wait.
      */
     private static final int MAX_CATCH_UP_ROUNDS = 10;
+    /** This lease duration is for holders on this node, which release their lease explicitly. */
+    private static final Duration UNTIL_RELEASED = Duration.ofDays(365);
     private static final Duration HAND_OVER_EVERY = Duration.ofSeconds(5);
 
     private final DirectoryGroup group;
@@ -45,12 +48,12 @@ final class FileReplacement {
         this.applier = group.applier();
         this.log = group.log();
         this.ref = ref;
-        this.file = FileTransfer.newScratchFile(group.settings().folder());
+        this.file = Staging.newScratchFile(group.settings().folder());
     }
 
     void run() throws IOException {
         Flusher flusher = group.flusher();
-        reachedIndex = flusher.leaseLog(file.toString(), DirectoryService.UNTIL_RELEASED).index();
+        reachedIndex = flusher.leaseLog(file.toString(), UNTIL_RELEASED).index();
         try {
             fetch();
             for (int round = 0; round < MAX_CATCH_UP_ROUNDS

@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine.recovery;
 
+import io.spillway.cluster.directory.engine.replica.Staging;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -13,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -37,12 +37,6 @@ import io.spillway.cluster.directory.sqlite.Database;
  * </pre>
  */
 public final class FileTransfer {
-    public static final String WORK_INDEX_FILE = "group.db";
-    public static final String NAMESPACE_FILE = "directory.db";
-    static final String RESTORED_MARK_FILE = "restored";
-
-    /** A folder in the directory, emptied at each start. */
-    public static final String SCRATCH_FOLDER = "copying";
 
     private static final int KEEPALIVE_CODE = 0;
     private static final int UNCHANGED_CODE = 1;
@@ -63,18 +57,13 @@ public final class FileTransfer {
         void onProgress() throws IOException;
     }
 
-    /** A path that no other transfer uses. */
-    public static Path newScratchFile(Path directory) throws IOException {
-        return Files.createDirectories(directory.resolve(SCRATCH_FOLDER)).resolve(UUID.randomUUID().toString());
-    }
-
     static byte[] unchanged() {
         return new byte[]{UNCHANGED_CODE};
     }
 
     public static void send(String name, Snapshot snapshot, Path directory, OutputStream to) throws IOException {
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(to, BUFFER_BYTES));
-        Path copy = newScratchFile(directory);
+        Path copy = Staging.newScratchFile(directory);
         try {
             takeSnapshot(snapshot, copy, out);
             out.write(CONTENT_CODE);

@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine.recovery;
 
+import io.spillway.cluster.directory.engine.replica.Staging;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -77,7 +78,7 @@ public final class ForcedQuorum {
 
     /** Reads the log and the location of every chunk, and changes no row. */
     public Survey survey(Set<VolumeId> volumes) throws IOException {
-        DirectoryCopy.finishInstall(settings.folder());
+        Staging.finishInstall(settings.folder());
         try (GroupFiles files = GroupFiles.open(settings, clock)) {
             LongAccumulator time = new LongAccumulator(Math::max, files.index().time());
             LogEntries.recover(raftFolder,

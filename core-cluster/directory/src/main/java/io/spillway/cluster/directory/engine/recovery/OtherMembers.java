@@ -1,5 +1,7 @@
 package io.spillway.cluster.directory.engine.recovery;
 
+import io.spillway.cluster.directory.engine.protocol.ReadIndex;
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
@@ -14,8 +16,6 @@ import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.command.RemoteCalls;
 import io.spillway.cluster.directory.engine.GroupMember;
-import io.spillway.cluster.directory.engine.replica.ReadBarrier;
-import io.spillway.cluster.directory.engine.routing.GroupService;
 import io.spillway.cluster.directory.engine.routing.NodeCalls;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.topology.GroupMap;
@@ -69,7 +69,7 @@ public final class OtherMembers implements AutoCloseable {
 
     public NodeCalls nodeCallsTo(String address, Duration timeout) {
         return RemoteCalls.createProxy(NodeCalls.class,
-                request -> client(NodeAddress.parse(address)).call("POST", GroupService.NODE_PATH, request, timeout));
+                request -> client(NodeAddress.parse(address)).call("POST", DirectoryProtocol.NODE_PATH, request, timeout));
     }
 
     public GroupMember self() {
@@ -114,12 +114,12 @@ public final class OtherMembers implements AutoCloseable {
     }
 
     /** Fetches the leader's read index, or returns empty if the leader is unknown or does not respond. */
-    public Optional<ReadBarrier.Index> readIndex(ReplicatedLog log) {
+    public Optional<ReadIndex> readIndex(ReplicatedLog log) {
         return leaderClient(log).flatMap(leader -> {
             try {
-                return Optional.of(ReadBarrier.Index
-                        .decode(leader.call("GET", withGroupParameter(DirectoryService.READ_INDEX), new byte[0],
-                                ReadBarrier.TIMEOUT)));
+                return Optional.of(ReadIndex
+                        .decode(leader.call("GET", withGroupParameter(DirectoryProtocol.READ_INDEX), new byte[0],
+                                ReadIndex.TIMEOUT)));
             } catch (IOException _) {
                 return Optional.empty();
             }
@@ -169,7 +169,7 @@ public final class OtherMembers implements AutoCloseable {
 
     public boolean isRemoved(List<NodeAddress> nodes) {
         try (NodeClient.StreamedResponse answer = askLeader(nodes,
-                DirectoryService.MEMBER_PATH + "?name=" + self.name(), TIMEOUT_MARGIN)) {
+                DirectoryProtocol.MEMBER_PATH + "?name=" + self.name(), TIMEOUT_MARGIN)) {
             return new String(answer.body().readAllBytes(), StandardCharsets.US_ASCII).equals("false");
         } catch (IOException _) {
             return false;

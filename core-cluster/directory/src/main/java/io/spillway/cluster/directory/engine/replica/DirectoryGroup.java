@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine.replica;
 
+import io.spillway.cluster.directory.engine.protocol.ReadIndex;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,17 +19,14 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatTooNewException;
 import io.spillway.cluster.api.name.HexId;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.Directory.OperationId;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.engine.DirectorySettings;
 import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.directory.engine.recovery.CatchUp;
-import io.spillway.cluster.directory.engine.recovery.DirectoryCopy;
 import io.spillway.cluster.directory.engine.recovery.FileRepairs;
 import io.spillway.cluster.directory.engine.recovery.OtherMembers;
-import io.spillway.cluster.directory.engine.routing.RootView;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.raft.Membership;
@@ -51,7 +49,6 @@ import org.slf4j.LoggerFactory;
 public final class DirectoryGroup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryGroup.class);
     static final Duration RETRY_AFTER = Duration.ofSeconds(5);
-    private static final long RETRY_PAUSE_MILLIS = 20;
     /** Longer than a leader election takes. */
     private static final Duration CURRENT_CHECK_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
@@ -60,11 +57,8 @@ public final class DirectoryGroup implements AutoCloseable {
     private static final long CHANGES_PER_GENERATION = 1L << 40;
 
     private final DirectorySettings settings;
-    /**
-     * Where a group other than the root takes the format level and the time from, so that neither jumps when a bucket
-     * moves.
-     */
-    private final Optional<RootView> root;
+    /** Empty in the root group itself. */
+    private final Optional<Root> root;
     private final Clock clock;
     private final LongSupplier monotonicClock;
     private final RandomGenerator random;
@@ -77,11 +71,21 @@ public final class DirectoryGroup implements AutoCloseable {
     private volatile @Nullable Instant blockedSince;
     private final ReadBarrier barrier = new ReadBarrier(() -> others.flatMap(all -> all.readIndex(running.log)));
 
+    /**
+     * Where a group other than the root takes the format level and the time from, so that neither jumps when a bucket
+     * moves.
+     */
+    public interface Root {
+        NamespaceFile namespace();
+
+        GroupTime time();
+    }
+
     /** The open log and files. They are reopened after another member's files have been copied. */
     private record Running(GroupFiles files, GroupApplier applier, ReplicatedLog log, Flusher flusher,
             GroupTime time, AtomicBoolean stopped) {}
 
-    private DirectoryGroup(DirectorySettings settings, Optional<OtherMembers> member, Optional<RootView> root,
+    private DirectoryGroup(DirectorySettings settings, Optional<OtherMembers> member, Optional<Root> root,
             Clock clock, LongSupplier monotonicClock,
             RandomGenerator random) throws IOException {
         this.settings = settings;
@@ -106,10 +110,10 @@ public final class DirectoryGroup implements AutoCloseable {
     }
 
     /** @param member the other members, if the directory is replicated */
-    static DirectoryGroup open(DirectorySettings settings, Optional<OtherMembers> member, Optional<RootView> root,
+    static DirectoryGroup open(DirectorySettings settings, Optional<OtherMembers> member, Optional<Root> root,
             Clock clock,
             LongSupplier ticks, RandomGenerator random) throws IOException {
-        DirectoryCopy.finishInstall(settings.folder());
+        Staging.finishInstall(settings.folder());
         Files.createDirectories(settings.folder());
         DirectoryGroup group = new DirectoryGroup(settings, member, root, clock, ticks, random);
         group.time().clockSkewWarning().ifPresent(wrong -> LOG.warn(wrong.message()));
@@ -268,9 +272,9 @@ public final class DirectoryGroup implements AutoCloseable {
         }
     }
 
-    public ReadBarrier.Index readIndex() throws IOException {
+    public ReadIndex readIndex() throws IOException {
         Running open = running;
-        return ReadBarrier.Index.awaitReadIndex(open.log, open.applier);
+        return ReadBarrier.awaitReadIndex(open.log, open.applier);
     }
 
     public boolean isCurrent() {
@@ -356,14 +360,10 @@ public final class DirectoryGroup implements AutoCloseable {
     /** Waits until a read of this leader's files is linearizable. */
     public void confirmLeadership() throws RefusedCall {
         try {
-            running.log.awaitCurrent(ReadBarrier.TIMEOUT);
+            running.log.awaitCurrent(ReadIndex.TIMEOUT);
         } catch (ProposalOutcomeUnknown e) {
             throw new RefusedCall(RefusedCall.CONFLICT, String.valueOf(e.getMessage()));
         }
-    }
-
-    public static boolean pause() {
-        return Waits.sleep(Duration.ofMillis(RETRY_PAUSE_MILLIS));
     }
 
     /** Returns why the group rejects writes, or empty if it accepts them. */

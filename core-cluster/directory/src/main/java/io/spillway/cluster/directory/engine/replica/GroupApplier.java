@@ -1,5 +1,7 @@
 package io.spillway.cluster.directory.engine.replica;
 
+import io.spillway.cluster.directory.container.ContainerFiles;
+import java.util.OptionalLong;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,8 +39,6 @@ import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerWork;
 import io.spillway.cluster.directory.engine.RecentUsage;
-import io.spillway.cluster.directory.engine.placement.IncomingBucket;
-import io.spillway.cluster.directory.engine.recovery.FileRepairs;
 import io.spillway.cluster.directory.engine.routing.RootFeed;
 import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.directory.raft.BatchApplier;
@@ -419,12 +419,12 @@ public final class GroupApplier implements BatchApplier {
         }
         if (files.containers().isAbandoned(ref)) {
             gaps.remove(ref);
-            return FileRepairs.applyAbandoned(ref, operations, works);
+            return applyAbandoned(ref, operations, works);
         }
         try {
             for (Operation operation : operations) {
                 if (operation.command() instanceof FileCommand.Handoff handoff) {
-                    IncomingBucket.beforeApply(files, handoff, position);
+                    HandoffFiles.beforeApply(files, handoff, position);
                 }
             }
             if (!files.containers().exists(ref) && !createFile(position, ref, operations)) {
@@ -459,6 +459,24 @@ public final class GroupApplier implements BatchApplier {
             }
             return refuseAll(operations, new Refusal.Damaged(files.containers().clientMessage(ref, e)));
         }
+    }
+
+    /** An abandoned bucket has no background work, and can only be dropped. */
+    private static List<byte[]> applyAbandoned(ContainerRef ref, List<Operation> operations,
+            Map<ContainerRef, ContainerWork> works) {
+        List<byte[]> outcomes = new ArrayList<>();
+        for (Operation operation : operations) {
+            boolean drops = operation.command() instanceof FileCommand.DropFile;
+            boolean applies = drops || operation.command() instanceof FileCommand.AbandonFile;
+            if (applies) {
+                works.put(ref, new ContainerWork(0, 0, OptionalLong.empty(), 0, 0, false, false, false, true, drops));
+            }
+            outcomes.add(CommandCodec.encode(
+                    applies
+                            ? new Outcome.Done()
+                            : new Outcome.Refused(new Refusal.Damaged(ContainerFiles.LOST_BUCKET_MESSAGE))));
+        }
+        return outcomes;
     }
 
     /**

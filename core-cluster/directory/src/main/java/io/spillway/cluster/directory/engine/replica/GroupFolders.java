@@ -13,7 +13,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.file.FileTrees;
-import io.spillway.cluster.directory.engine.recovery.DirectoryCopy;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.link.NodeAddress;
@@ -68,9 +67,9 @@ public record GroupFolders(Path root) {
     /** Deletes a closed replica. A crash never leaves a part of it in use. */
     public void discard(int group) throws IOException {
         Path trash = Files.createDirectories(groups()).resolve(group + "-discarded");
-        DirectoryCopy.finishInstall(of(group));
+        Staging.finishInstall(of(group));
         FileTrees.delete(trash);
-        FileTrees.delete(DirectoryCopy.stagingFolder(of(group)));
+        FileTrees.delete(Staging.stagingFolder(of(group)));
         if (Files.exists(of(group))) {
             Files.move(of(group), trash, StandardCopyOption.ATOMIC_MOVE);
             Database.syncFolderOf(of(group));

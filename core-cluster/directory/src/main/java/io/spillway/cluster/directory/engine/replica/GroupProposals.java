@@ -1,5 +1,7 @@
 package io.spillway.cluster.directory.engine.replica;
 
+import io.spillway.cluster.directory.engine.protocol.Retries;
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -21,7 +23,6 @@ import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.UnfinishedBuckets;
-import io.spillway.cluster.directory.engine.recovery.DirectoryService;
 import io.spillway.cluster.directory.raft.ProposalOutcomeUnknown;
 import io.spillway.cluster.directory.raft.ProposalRefused;
 
@@ -86,7 +87,7 @@ public record GroupProposals(DirectoryGroup group) {
             try {
                 Optional<Outcome> answer = isHere
                         ? Optional.of(CommandCodec.decodeOutcome(group.log().propose(operation, left)))
-                        : group.others().orElseThrow().propose(group.log(), DirectoryService.PROPOSE_PATH, stamped,
+                        : group.others().orElseThrow().propose(group.log(), DirectoryProtocol.PROPOSE_PATH, stamped,
                                 left.compareTo(ATTEMPT_TIMEOUT) > 0 ? ATTEMPT_TIMEOUT : left);
                 if (answer.isPresent() && !(answer.get() instanceof Outcome.Unknown)) {
                     return answer.get();
@@ -99,7 +100,7 @@ public record GroupProposals(DirectoryGroup group) {
             } catch (ProposalRefused e) {
                 refusal = new Refusal.Busy(String.valueOf(e.getMessage()));
             }
-        } while (DirectoryGroup.pause() && System.nanoTime() < deadline);
+        } while (Retries.pause() && System.nanoTime() < deadline);
         return entered ? new Outcome.Unknown(describe(refusal)) : new Outcome.Refused(refusal);
     }
 
@@ -130,7 +131,7 @@ public record GroupProposals(DirectoryGroup group) {
             } catch (IOException | ObjectStoreException.Unavailable e) {
                 return new Outcome.Unknown(String.valueOf(e.getMessage()));
             }
-        } while (DirectoryGroup.pause() && System.nanoTime() < deadline && !group.leads());
+        } while (Retries.pause() && System.nanoTime() < deadline && !group.leads());
         return group.leads() ? here.get() : last;
     }
 }

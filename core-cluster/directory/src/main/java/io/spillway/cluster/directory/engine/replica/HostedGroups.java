@@ -29,7 +29,6 @@ import io.spillway.cluster.directory.engine.DirectorySettings;
 import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.directory.engine.recovery.CopySources;
 import io.spillway.cluster.directory.engine.recovery.DirectoryCopy;
-import io.spillway.cluster.directory.engine.recovery.FileTransfer;
 import io.spillway.cluster.directory.engine.recovery.ForcedQuorum;
 import io.spillway.cluster.directory.engine.recovery.OtherMembers;
 import io.spillway.cluster.directory.engine.routing.RemoteGroup;
@@ -98,7 +97,7 @@ public final class HostedGroups implements AutoCloseable {
     }
 
     private void openRoot() throws IOException {
-        DirectoryCopy.finishInstall(settings.folder());
+        Staging.finishInstall(settings.folder());
         List<NodeAddress> seeds = root.isAlone() ? List.of() : folders.seeds();
         if (!seeds.isEmpty() && Files.exists(settings.folder())
                 && newestGeneration(seeds) > readLabelOrDefault(GroupMap.ROOT_GROUP).generation()) {
@@ -131,7 +130,7 @@ public final class HostedGroups implements AutoCloseable {
                 root.isAlone()
                         ? Optional.empty()
                         : Optional.of(root.others().forReplica(group, readLabelOrDefault(group).name())),
-                Optional.of(root).filter(_ -> group != GroupMap.ROOT_GROUP), clock, monotonicClock, random);
+                Optional.<DirectoryGroup.Root>of(root).filter(_ -> group != GroupMap.ROOT_GROUP), clock, monotonicClock, random);
         if (!root.isAlone()) {
             absent.remove(replica.name());
         }
@@ -211,7 +210,7 @@ public final class HostedGroups implements AutoCloseable {
 
     private void reconcileGroup(int id, String self) {
         try {
-            DirectoryCopy.finishInstall(folders.of(id));
+            Staging.finishInstall(folders.of(id));
             if (Files.exists(folders.of(id))
                     && root.map().group(id).findReplicaOnNode(self).map(Replica::name)
                             .equals(Optional.of(readLabelOrDefault(id).name()))) {
@@ -290,7 +289,7 @@ public final class HostedGroups implements AutoCloseable {
             ReplicatedLog.bootstrap(Files.createDirectories(folder.resolve("raft")), new LogPosition(1, 0),
                     founder.membership());
         }
-        try (WorkIndex index = WorkIndex.open(folder.resolve(FileTransfer.WORK_INDEX_FILE), false)) {
+        try (WorkIndex index = WorkIndex.open(folder.resolve(GroupFiles.WORK_INDEX_FILE), false)) {
             for (ContainerRef bucket : root.namespace().groups().listBucketsOfGroup(id, Optional.empty(),
                     Integer.MAX_VALUE)) {
                 Path file = ContainerFiles.pathOf(folder.resolve("containers"), bucket);

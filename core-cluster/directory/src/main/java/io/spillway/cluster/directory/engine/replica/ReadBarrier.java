@@ -1,7 +1,6 @@
 package io.spillway.cluster.directory.engine.replica;
 
-import java.nio.ByteBuffer;
-import java.time.Duration;
+import io.spillway.cluster.directory.engine.protocol.ReadIndex;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -18,10 +17,8 @@ import io.spillway.cluster.link.RefusedCall;
  * applied already. Ratis' own ReadIndex also costs a heartbeat. The caller uses that whenever this path proves nothing.
  */
 public final class ReadBarrier {
-    /** Bounds the wait for a leader that may be frozen. */
-    public static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    private final CoalescedRead<Optional<Index>> leaderIndex;
+    private final CoalescedRead<Optional<ReadIndex>> leaderIndex;
 
     /** Selects the state that must be current before the caller reads. */
     public enum Scope {
@@ -30,33 +27,21 @@ public final class ReadBarrier {
         SETTINGS
     }
 
-    /** The log indexes that a node must have applied to read each scope. */
-    public record Index(long everything, long settings) {
-        /** Confirms with the quorum first, so it is valid even if this node has just lost its leadership. */
-        static Index awaitReadIndex(ReplicatedLog log, GroupApplier applier) throws RefusedCall {
-            try {
-                log.awaitCurrent(TIMEOUT);
-            } catch (ProposalOutcomeUnknown e) {
-                throw new RefusedCall(RefusedCall.BUSY, String.valueOf(e.getMessage()));
-            }
-            long applied = log.appliedIndex();
-            return new Index(applied, Math.min(applied, applier.settingsIndex()));
-        }
-
-        public static Index decode(byte[] bytes) {
-            ByteBuffer buffer = ByteBuffer.wrap(bytes);
-            return new Index(buffer.getLong(), buffer.getLong());
-        }
-
-        public byte[] encode() {
-            return ByteBuffer.allocate(2 * Long.BYTES).putLong(everything).putLong(settings).array();
-        }
+    /** @param askLeader blocks; empty if the leader gave no index */
+    ReadBarrier(Supplier<Optional<ReadIndex>> askLeader) {
+        leaderIndex = new CoalescedRead<>(() -> CompletableFuture.supplyAsync(askLeader, Thread::startVirtualThread),
+                ReadIndex.TIMEOUT);
     }
 
-    /** @param askLeader blocks; empty if the leader gave no index */
-    ReadBarrier(Supplier<Optional<Index>> askLeader) {
-        leaderIndex = new CoalescedRead<>(() -> CompletableFuture.supplyAsync(askLeader, Thread::startVirtualThread),
-                TIMEOUT);
+    /** Confirms with the quorum first, so it is valid even if this node has just lost its leadership. */
+    static ReadIndex awaitReadIndex(ReplicatedLog log, GroupApplier applier) throws RefusedCall {
+        try {
+            log.awaitCurrent(ReadIndex.TIMEOUT);
+        } catch (ProposalOutcomeUnknown e) {
+            throw new RefusedCall(RefusedCall.BUSY, String.valueOf(e.getMessage()));
+        }
+        long applied = log.appliedIndex();
+        return new ReadIndex(applied, Math.min(applied, applier.settingsIndex()));
     }
 
     /** Whether this follower has applied all changes in the scope that any node acknowledged before this call. */
@@ -65,8 +50,8 @@ public final class ReadBarrier {
             return false;
         }
         try {
-            return leaderIndex.read().get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS).filter(
-                    index -> log.appliedIndex() >= (scope == Scope.SETTINGS ? index.settings : index.everything))
+            return leaderIndex.read().get(ReadIndex.TIMEOUT.toNanos(), TimeUnit.NANOSECONDS).filter(
+                    index -> log.appliedIndex() >= (scope == Scope.SETTINGS ? index.settings() : index.everything()))
                     .isPresent();
         } catch (ExecutionException | TimeoutException _) {
             return false;

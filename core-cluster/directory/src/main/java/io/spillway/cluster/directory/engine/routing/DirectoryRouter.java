@@ -1,5 +1,8 @@
 package io.spillway.cluster.directory.engine.routing;
 
+import io.spillway.cluster.directory.engine.replica.Staging;
+import io.spillway.cluster.directory.engine.protocol.Retries;
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -33,7 +36,6 @@ import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.container.setting.ContainerSettings;
 import io.spillway.cluster.directory.engine.DirectorySettings;
 import io.spillway.cluster.directory.engine.recovery.CopySources;
-import io.spillway.cluster.directory.engine.recovery.FileTransfer;
 import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
 import io.spillway.cluster.directory.engine.replica.GroupTime;
 import io.spillway.cluster.directory.engine.replica.HostedGroups;
@@ -244,13 +246,13 @@ public final class DirectoryRouter {
     /** Runs a query on a bucket's file. The function may run more than once. */
     public <T> T read(ContainerRef bucket, Function<ContainerReads, T> reads) throws ObjectStoreException {
         return routeRead(bucket, file -> file.read(reads),
-                group -> reads.apply(remoteReads(group, GroupService.READ_PATH, bucket, RemoteGroup.TIMEOUT)));
+                group -> reads.apply(remoteReads(group, DirectoryProtocol.READ_PATH, bucket, RemoteGroup.TIMEOUT)));
     }
 
     /** Routes a query like {@link #read}, for queries that scan all rows. */
     public <T> T scan(ContainerRef bucket, Function<ContainerReads, T> reads) throws ObjectStoreException {
         return routeRead(bucket, file -> file.readOnNewConnection(reads),
-                group -> reads.apply(remoteReads(group, GroupService.SCAN_PATH, bucket, SCAN_TIMEOUT)));
+                group -> reads.apply(remoteReads(group, DirectoryProtocol.SCAN_PATH, bucket, SCAN_TIMEOUT)));
     }
 
     private ContainerReads remoteReads(int group, String path, ContainerRef bucket, Duration timeout) {
@@ -261,11 +263,11 @@ public final class DirectoryRouter {
     /** Works on a bucket's file. A node that does not lead the bucket's group fetches a whole snapshot for that. */
     public <T> T withFile(ContainerRef bucket, Function<ContainerFile, T> work) throws ObjectStoreException {
         return routeRead(bucket, work, group -> {
-            Path snapshot = FileTransfer.newScratchFile(hosted.scratch());
+            Path snapshot = Staging.newScratchFile(hosted.scratch());
             try {
                 RemoteGroup remote = root.remoteGroup(group);
                 ContainerSettings _ = remoteSettings.fetch(group, bucket);
-                remote.copySources(() -> true).fetch(bucket.value(), remote.leaderCalls().applied(),
+                new CopySources(remote.client(), remote.addresses(), () -> true).fetch(bucket.value(), remote.leaderCalls().applied(),
                         OptionalLong.empty(),
                         snapshot);
                 try (ContainerFile file = ContainerFile.open(snapshot, bucket)) {
@@ -311,7 +313,7 @@ public final class DirectoryRouter {
             } catch (UncheckedIOException e) {
                 failure = Objects.requireNonNull(e.getCause());
             }
-            if (CopySources.isRefusal(failure, GroupService.DAMAGED_STATUS)) {
+            if (CopySources.isRefusal(failure, DirectoryProtocol.DAMAGED_STATUS)) {
                 throw new ObjectStoreException.Damaged(String.valueOf(failure.getMessage()), failure);
             }
             if (CopySources.isRefusal(failure, RefusedCall.GONE) && root.catchUp()
@@ -321,7 +323,7 @@ public final class DirectoryRouter {
             }
             if (CopySources.isRefusal(failure, RefusedCall.INTERNAL_ERROR)
                     || CopySources.isRefusal(failure, RefusedCall.FORBIDDEN) || root.remoteGroup(group).isDown()
-                    || System.nanoTime() - deadline > 0 || !DirectoryGroup.pause()) {
+                    || System.nanoTime() - deadline > 0 || !Retries.pause()) {
                 throw new ObjectStoreException.Unavailable(String.valueOf(failure.getMessage()), RemoteGroup.DOWN_AFTER,
                         failure);
             }

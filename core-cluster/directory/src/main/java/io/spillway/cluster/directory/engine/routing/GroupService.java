@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine.routing;
 
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -40,13 +41,6 @@ import org.jspecify.annotations.Nullable;
  * {@link DirectoryService}.
  */
 public final class GroupService implements NodeCall.Service, NodeCalls {
-    public static final String NODE_PATH = DirectoryService.PATH + "node";
-    public static final String LEADER_PATH = DirectoryService.PATH + "leader";
-    static final String READ_PATH = DirectoryService.PATH + "read";
-    static final String SCAN_PATH = DirectoryService.PATH + "scan";
-    static final String WORK_PATH = DirectoryService.PATH + "work";
-    /** The status of a query on a damaged bucket. */
-    static final int DAMAGED_STATUS = 422;
     /** A query with a thousand of the longest keys fits many times. */
     private static final int MAX_REQUEST_BYTES = 16 << 20;
     /** Limits one response with a moving bucket's log entries to some tens of milliseconds of work. */
@@ -75,8 +69,8 @@ public final class GroupService implements NodeCall.Service, NodeCalls {
         int id = call.parameter("group").map(Integer::parseInt).orElse(GroupMap.ROOT_GROUP);
         try {
             switch (call.path()) {
-                case NODE_PATH -> answer(call, request -> RemoteCalls.serve(NodeCalls.class, this, request));
-                case LEADER_PATH, WORK_PATH, READ_PATH, SCAN_PATH ->
+                case DirectoryProtocol.NODE_PATH -> answer(call, request -> RemoteCalls.serve(NodeCalls.class, this, request));
+                case DirectoryProtocol.LEADER_PATH, DirectoryProtocol.WORK_PATH, DirectoryProtocol.READ_PATH, DirectoryProtocol.SCAN_PATH ->
                     answer(call, request -> serveAsLeader(call, request, requireReplica(id)));
                 default -> new DirectoryService(requireReplica(id), containers, groups).serve(call);
             }
@@ -110,10 +104,10 @@ public final class GroupService implements NodeCall.Service, NodeCalls {
         group.confirmLeadership();
         Function<ContainerReads, byte[]> query = reads -> RemoteCalls.serve(ContainerReads.class, reads, request);
         return switch (call.path()) {
-            case LEADER_PATH -> RemoteCalls.serve(LeaderCalls.class, new Leader(group, groups), request);
-            case WORK_PATH -> RemoteCalls.serve(WorkQueries.class, group.files().index(), request);
+            case DirectoryProtocol.LEADER_PATH -> RemoteCalls.serve(LeaderCalls.class, new Leader(group, groups), request);
+            case DirectoryProtocol.WORK_PATH -> RemoteCalls.serve(WorkQueries.class, group.files().index(), request);
             default -> withBucketFile(group, new ContainerRef(call.parameter("ref").orElse("")),
-                    file -> call.path().equals(SCAN_PATH) ? file.readOnNewConnection(query) : file.read(query));
+                    file -> call.path().equals(DirectoryProtocol.SCAN_PATH) ? file.readOnNewConnection(query) : file.read(query));
         };
     }
 
@@ -123,7 +117,7 @@ public final class GroupService implements NodeCall.Service, NodeCalls {
             return group.buckets().useIfServed(bucket, query);
         } catch (ObjectStoreException e) {
             throw new RefusedCall(
-                    e instanceof ObjectStoreException.Damaged ? DAMAGED_STATUS : RefusedCall.INTERNAL_ERROR,
+                    e instanceof ObjectStoreException.Damaged ? DirectoryProtocol.DAMAGED_STATUS : RefusedCall.INTERNAL_ERROR,
                     String.valueOf(e.getMessage()));
         }
     }
@@ -145,7 +139,7 @@ public final class GroupService implements NodeCall.Service, NodeCalls {
     }
 
     @Override
-    public synchronized void unstage(IncomingBucket.Move move) {
+    public synchronized void unstage(Move move) {
         if (incoming != null && incoming.isFor(move)) {
             incoming.cancel();
             incoming = null;
@@ -158,7 +152,7 @@ public final class GroupService implements NodeCall.Service, NodeCalls {
     }
 
     @Override
-    public synchronized boolean stage(int destination, IncomingBucket.Move move, boolean frozen) throws IOException {
+    public synchronized boolean stage(int destination, Move move, boolean frozen) throws IOException {
         IncomingBucket current = incoming;
         if (current == null || !current.isFor(move)) {
             if (current != null) {

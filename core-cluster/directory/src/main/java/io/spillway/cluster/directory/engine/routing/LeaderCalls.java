@@ -7,7 +7,6 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.directory.container.setting.ContainerSettings;
-import io.spillway.cluster.directory.engine.placement.Groups;
 import io.spillway.cluster.directory.topology.GroupMap.Node;
 import io.spillway.cluster.directory.topology.GroupMap.Replica;
 
@@ -37,6 +36,6 @@ public interface LeaderCalls {
     /** Returns the root's changes to {@code directory.db} after an entry, waiting up to {@code wait} for one. */
     RootFeed.Update changes(long after, Duration wait) throws IOException;
 
-    /** Calls {@link Groups#admitNode} on the root's leader. */
+    /** Calls {@code Groups.admitNode} on the root's leader. */
     boolean admit(Node node, String replaced) throws IOException;
 }

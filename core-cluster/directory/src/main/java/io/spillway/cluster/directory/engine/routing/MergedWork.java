@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine.routing;
 
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.UncheckedIOException;
 import java.util.Comparator;
 import java.util.List;
@@ -88,7 +89,7 @@ public final class MergedWork implements WorkQueries {
         try {
             return Optional.of(query.apply(router.localReplica(group).<WorkQueries>map(local -> local.files().index())
                     .orElseGet(() -> RemoteCalls.createProxy(WorkQueries.class,
-                            request -> router.root().remoteGroup(group).call(GroupService.WORK_PATH, request,
+                            request -> router.root().remoteGroup(group).call(DirectoryProtocol.WORK_PATH, request,
                                     RemoteGroup.TIMEOUT)))));
         } catch (UncheckedIOException _) {
             return Optional.empty();

@@ -7,7 +7,6 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.directory.container.ContainerFiles;
-import io.spillway.cluster.directory.engine.placement.IncomingBucket;
 import io.spillway.cluster.directory.topology.GroupSurvey;
 
 /** The calls that every node serves about its replicas. */
@@ -23,11 +22,14 @@ public interface NodeCalls {
 
     record GroupSettings(int generation, long applied, Map<String, String> settings) {}
 
+    /** Identifies one move of a bucket out of the source group. */
+    record Move(ContainerRef bucket, long number, int source) {}
+
     /** Drops the copy of a move that was aborted. */
-    void unstage(IncomingBucket.Move move) throws IOException;
+    void unstage(Move move) throws IOException;
 
     int rootGeneration() throws IOException;
 
-    /** Runs {@link IncomingBucket#stage} on this node's replica of the destination group. */
-    boolean stage(int destination, IncomingBucket.Move move, boolean frozen) throws IOException;
+    /** Runs {@code IncomingBucket.stage} on this node's replica of the destination group. */
+    boolean stage(int destination, Move move, boolean frozen) throws IOException;
 }

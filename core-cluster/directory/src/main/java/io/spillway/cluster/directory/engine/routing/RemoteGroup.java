@@ -1,5 +1,7 @@
 package io.spillway.cluster.directory.engine.routing;
 
+import io.spillway.cluster.directory.engine.protocol.Retries;
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -14,10 +16,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.directory.command.RemoteCalls;
-import io.spillway.cluster.directory.engine.recovery.CopySources;
-import io.spillway.cluster.directory.engine.recovery.DirectoryService;
 import io.spillway.cluster.directory.engine.recovery.OtherMembers;
-import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.RefusedCall;
 import org.jspecify.annotations.Nullable;
@@ -58,17 +57,22 @@ public final class RemoteGroup {
     }
 
     public LeaderCalls leaderCalls(Duration timeout) {
-        return RemoteCalls.createProxy(LeaderCalls.class, request -> call(GroupService.LEADER_PATH, request, timeout));
+        return RemoteCalls.createProxy(LeaderCalls.class, request -> call(DirectoryProtocol.LEADER_PATH, request, timeout));
     }
 
-    CopySources copySources(BooleanSupplier wanted) {
-        return copySources(others.self().name(), wanted);
+    /** Returns the client with which this node calls the group's members. */
+    public OtherMembers client() {
+        return others;
     }
 
-    /** @param holder of the lease on the group's log */
-    public CopySources copySources(String holder, BooleanSupplier wanted) {
-        return new CopySources(others.forReplica(id, holder).asNonMember(id),
-                Stream.concat(Stream.ofNullable(leader), members.get().stream()).toList(), wanted);
+    /** Returns a client that calls the group's members under another name than this node's. */
+    public OtherMembers clientNamed(String name) {
+        return others.forReplica(id, name).asNonMember(id);
+    }
+
+    /** Returns the addresses of the members, starting with the leader's if it is known. */
+    public List<NodeAddress> addresses() {
+        return Stream.concat(Stream.ofNullable(leader), members.get().stream()).toList();
     }
 
     /** @throws RefusedCall with CONFLICT if no leader has taken the call */
@@ -90,7 +94,7 @@ public final class RemoteGroup {
                 searchForLeader();
                 throw e;
             }
-        } while (!isDown() && deadline - System.nanoTime() > 0 && DirectoryGroup.pause());
+        } while (!isDown() && deadline - System.nanoTime() > 0 && Retries.pause());
         throw new RefusedCall(RefusedCall.CONFLICT, "metadata group " + id + " has no leader that this node can reach");
     }
 
@@ -122,7 +126,7 @@ public final class RemoteGroup {
 
     private boolean probeIsLeader(NodeAddress member) {
         try {
-            byte[] _ = others.client(member).call("GET", others.withGroupParameter(DirectoryService.READ_INDEX),
+            byte[] _ = others.client(member).call("GET", others.withGroupParameter(DirectoryProtocol.READ_INDEX),
                     new byte[0],
                     PROBE_TIMEOUT);
             return true;

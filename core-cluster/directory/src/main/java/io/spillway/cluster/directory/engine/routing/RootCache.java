@@ -1,5 +1,8 @@
 package io.spillway.cluster.directory.engine.routing;
 
+import io.spillway.cluster.directory.engine.recovery.CopySources;
+import io.spillway.cluster.directory.engine.replica.GroupFiles;
+import io.spillway.cluster.directory.engine.protocol.Retries;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -16,8 +19,6 @@ import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.command.Operation;
-import io.spillway.cluster.directory.engine.recovery.FileTransfer;
-import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
 import io.spillway.cluster.directory.engine.replica.GroupApplier;
 import io.spillway.cluster.directory.engine.replica.GroupTime;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
@@ -66,7 +67,7 @@ final class RootCache implements AutoCloseable {
 
     private NamespaceFile fetch(RootFeed.Update update) throws IOException {
         Path copy = folder.resolve(UUID.randomUUID() + ".db");
-        root.copySources(() -> !closed).fetch(FileTransfer.NAMESPACE_FILE, update.applied(), OptionalLong.empty(),
+        new CopySources(root.client(), root.addresses(), () -> !closed).fetch(GroupFiles.NAMESPACE_FILE, update.applied(), OptionalLong.empty(),
                 copy);
         return NamespaceFile.open(copy, false, clock);
     }
@@ -126,7 +127,7 @@ final class RootCache implements AutoCloseable {
                     .exceptionally(_ -> false).join()) {
                 return true;
             }
-        } while (!closed && !root.isDown() && deadline - System.nanoTime() > 0 && DirectoryGroup.pause());
+        } while (!closed && !root.isDown() && deadline - System.nanoTime() > 0 && Retries.pause());
         return false;
     }
 

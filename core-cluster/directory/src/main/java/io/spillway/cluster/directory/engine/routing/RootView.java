@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * The root group as this node knows it: through its own replica while that is a working member, otherwise through a
  * {@link RootCache}.
  */
-public final class RootView implements AutoCloseable {
+public final class RootView implements DirectoryGroup.Root, AutoCloseable {
     /**
      * For this long after its last contact with the root group, a node serves known buckets with its cached keys and
      * policies.
@@ -177,6 +177,7 @@ public final class RootView implements AutoCloseable {
         return found;
     }
 
+    @Override
     public NamespaceFile namespace() {
         return switch (source()) {
             case Member(DirectoryGroup replica) -> replica.files().namespace();
@@ -192,6 +193,7 @@ public final class RootView implements AutoCloseable {
         return namespace().groups().bucketHomeOf(bucket);
     }
 
+    @Override
     public GroupTime time() {
         return switch (source()) {
             case Member(DirectoryGroup replica) -> replica.time();

@@ -1,5 +1,7 @@
 package io.spillway.cluster.directory.engine.routing;
 
+import io.spillway.cluster.directory.engine.protocol.Retries;
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -12,7 +14,6 @@ import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.command.CommandCodec;
-import io.spillway.cluster.directory.engine.recovery.DirectoryService;
 import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
 import io.spillway.cluster.directory.topology.BucketHome;
 import io.spillway.cluster.directory.topology.GroupMap;
@@ -51,7 +52,7 @@ public final class RoutedProposal {
                 return outcome;
             }
             inDoubt = true;
-        } while (deadline - System.nanoTime() > 0 && DirectoryGroup.pause());
+        } while (deadline - System.nanoTime() > 0 && Retries.pause());
         return new Outcome.Unknown("the bucket is moving to another group");
     }
 
@@ -69,7 +70,7 @@ public final class RoutedProposal {
         } while ((outcome instanceof Outcome.Unknown || outcome instanceof Outcome.Refused(Refusal.Busy _))
                 && root.map().exists() && !isDeposed() && !root.remoteGroup(group).isDown()
                 && deadline - System.nanoTime() > 0
-                && DirectoryGroup.pause());
+                && Retries.pause());
         return inDoubt && outcome instanceof Outcome.Refused(Refusal refusal)
                 && (refusal instanceof Refusal.Busy || refusal instanceof Refusal.NoRoom)
                         ? new Outcome.Unknown(refusal.reason())
@@ -90,7 +91,7 @@ public final class RoutedProposal {
             return local.get().proposals().propose(id, origin, command, slice,
                     group == GroupMap.ROOT_GROUP ? rootTerm : OptionalLong.empty());
         }
-        Outcome outcome = forward(group, DirectoryService.PROPOSE_PATH, slice);
+        Outcome outcome = forward(group, DirectoryProtocol.PROPOSE_PATH, slice);
         if (command instanceof NamespaceCommand && outcome instanceof Outcome.Applied) {
             boolean _ = root.catchUp();
         }
