@@ -16,7 +16,7 @@ import io.spillway.cluster.api.FreePorts;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.chunk.VolumeOwner;
-import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.member.GroupMember;
 import io.spillway.cluster.directory.engine.placement.NodeAdmission;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.NodeCall;

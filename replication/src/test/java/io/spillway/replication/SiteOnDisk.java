@@ -77,7 +77,7 @@ import io.spillway.cluster.chunk.DirectoryChunkVolume;
 import io.spillway.cluster.chunk.VolumeOwner;
 import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
 import io.spillway.cluster.directory.SealedSite.Role;
-import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.member.GroupMember;
 import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.registry.SyncRecord;
 import io.spillway.cluster.store.AccountAuthoriser;

@@ -38,7 +38,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.verdict.Assessment;
 import io.spillway.cluster.api.verdict.ClusterClaims;
-import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.member.GroupMember;
 import io.spillway.cluster.directory.engine.placement.BucketMoves;
 import io.spillway.cluster.directory.engine.placement.Groups;
 import io.spillway.cluster.directory.topology.BucketLoad;

@@ -45,7 +45,7 @@ import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.datadirectory.PrivateFile;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
-import io.spillway.cluster.directory.engine.DirectorySettings;
+import io.spillway.cluster.directory.engine.member.DirectorySettings;
 import io.spillway.cluster.directory.rebuild.DirectoryRebuilder;
 import io.spillway.cluster.directory.rebuild.DirectoryRebuilder.Secrets;
 import io.spillway.cluster.directory.rebuild.RestoreLosses;

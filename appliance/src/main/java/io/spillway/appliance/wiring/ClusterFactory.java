@@ -33,7 +33,7 @@ import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.chunk.VolumeOwner;
 import io.spillway.cluster.datadirectory.NodeIdentity;
-import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.member.GroupMember;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.encryption.EncryptionSettings;
 import io.spillway.cluster.store.AccountAuthoriser;

@@ -13,7 +13,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.transition.TransitionState.Epoch;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
-import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.member.GroupMember;
 import io.spillway.cluster.directory.engine.placement.Groups.Tenure;
 import io.spillway.tier.journal.BucketEpochs;
 import io.spillway.tier.schedule.Leadership;

@@ -12,8 +12,8 @@ import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.chunk.VolumeOwner;
 import io.spillway.cluster.conscience.Scoring;
 import io.spillway.cluster.directory.ContainerCommand;
-import io.spillway.cluster.directory.engine.DirectorySettings;
-import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.member.DirectorySettings;
+import io.spillway.cluster.directory.engine.member.GroupMember;
 import io.spillway.cluster.directory.raft.ReplicatedLogSettings;
 import io.spillway.cluster.placement.StoragePolicies;
 

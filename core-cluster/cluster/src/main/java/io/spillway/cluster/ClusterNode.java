@@ -44,7 +44,7 @@ import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.conscience.Mark;
 import io.spillway.cluster.conscience.NodeFacts;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
-import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.member.GroupMember;
 import io.spillway.cluster.directory.engine.placement.GroupBalancer;
 import io.spillway.cluster.directory.engine.port.MemberDirectory;
 import io.spillway.cluster.directory.engine.port.RegistryDirectory;

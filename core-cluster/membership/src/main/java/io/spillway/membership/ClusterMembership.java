@@ -26,7 +26,7 @@ import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.datadirectory.NodeIdentity;
-import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.member.GroupMember;
 import io.spillway.cluster.directory.engine.placement.NodeAdmission;
 import io.spillway.cluster.directory.engine.port.MemberDirectory;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;

@@ -9,7 +9,7 @@ import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.conscience.Mark;
-import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.member.GroupMember;
 import io.spillway.cluster.directory.engine.port.MemberDirectory;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import org.slf4j.Logger;

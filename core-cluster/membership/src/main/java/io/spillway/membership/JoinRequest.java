@@ -22,7 +22,7 @@ import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
-import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.member.GroupMember;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.RefusedCall;

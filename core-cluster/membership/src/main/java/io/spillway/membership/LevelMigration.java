@@ -10,7 +10,7 @@ import java.util.Optional;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.datadirectory.DataDirectory;
 import io.spillway.cluster.datadirectory.NodeIdentity;
-import io.spillway.cluster.directory.engine.recovery.DirectoryMigration;
+import io.spillway.cluster.directory.engine.offline.DirectoryMigration;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.NodeCertificates;
 import io.spillway.cluster.link.NodeClient;

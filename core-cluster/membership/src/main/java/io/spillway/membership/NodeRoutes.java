@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.schedule.Peers;
-import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.member.GroupMember;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.link.NodeAddress;

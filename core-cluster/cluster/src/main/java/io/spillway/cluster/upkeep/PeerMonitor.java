@@ -35,7 +35,7 @@ import io.spillway.cluster.chunk.PeerVolume;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.conscience.Conscience.NodeHealth;
 import io.spillway.cluster.conscience.NodeFacts;
-import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.member.GroupMember;
 import io.spillway.cluster.directory.engine.port.MemberDirectory;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.directory.topology.GroupMap;

@@ -43,7 +43,7 @@ import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.container.ContainerFiles.Damage;
-import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.member.GroupMember;
 import io.spillway.cluster.directory.engine.port.HealthDirectory;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.topology.GroupMap;

@@ -38,7 +38,7 @@ import io.spillway.cluster.directory.NamespaceCommand.RegisterPolicy;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.SealedTarget;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
-import io.spillway.cluster.directory.engine.DirectorySettings;
+import io.spillway.cluster.directory.engine.member.DirectorySettings;
 import io.spillway.keys.MasterKey;
 import io.spillway.keys.MasterKeySource;
 import org.junit.jupiter.api.AfterEach;

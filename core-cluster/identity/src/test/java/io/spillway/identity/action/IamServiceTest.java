@@ -22,7 +22,7 @@ import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
-import io.spillway.cluster.directory.engine.DirectorySettings;
+import io.spillway.cluster.directory.engine.member.DirectorySettings;
 import io.spillway.identity.credential.Authenticator;
 import io.spillway.identity.grant.NamedGrants;
 import io.spillway.identity.leak.LeakedKeys;

@@ -41,7 +41,7 @@ import io.spillway.cluster.directory.ObjectHead;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
-import io.spillway.cluster.directory.engine.DirectorySettings;
+import io.spillway.cluster.directory.engine.member.DirectorySettings;
 import io.spillway.identity.credential.Authenticator;
 import io.spillway.identity.grant.NamedGrants;
 import io.spillway.identity.leak.LeakedKeys;

@@ -41,7 +41,7 @@ import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.BulkCommit;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
-import io.spillway.cluster.directory.engine.DirectorySettings;
+import io.spillway.cluster.directory.engine.member.DirectorySettings;
 
 /**
  * A bucket whose objects were written over a month. One in a thousand becomes {@link #AGE} old in the hour before

@@ -25,7 +25,7 @@ import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.SiteReplicaVerifier;
 import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
-import io.spillway.cluster.directory.engine.DirectorySettings;
+import io.spillway.cluster.directory.engine.member.DirectorySettings;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.bill.Bill;
 import io.spillway.policy.bill.BillingTerms;

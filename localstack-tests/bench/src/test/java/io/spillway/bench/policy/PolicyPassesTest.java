@@ -6,7 +6,7 @@ import java.time.Clock;
 import java.time.Instant;
 
 import io.spillway.cluster.directory.engine.DirectoryEngine;
-import io.spillway.cluster.directory.engine.DirectorySettings;
+import io.spillway.cluster.directory.engine.member.DirectorySettings;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -17,7 +17,7 @@ import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.conscience.Conscience;
-import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.member.GroupMember;
 import io.spillway.cluster.directory.engine.port.MemberDirectory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -22,7 +22,7 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.datadirectory.SecretFiles;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
-import io.spillway.cluster.directory.engine.DirectorySettings;
+import io.spillway.cluster.directory.engine.member.DirectorySettings;
 import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.registry.SealedTargets;
 import io.spillway.cluster.registry.SealedWebhooks;

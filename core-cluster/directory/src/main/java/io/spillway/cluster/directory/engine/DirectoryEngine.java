@@ -1,5 +1,8 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.directory.engine.member.GroupMember;
+import io.spillway.cluster.directory.engine.placement.ContainerCreation;
+import io.spillway.cluster.directory.engine.member.DirectorySettings;
 import io.spillway.cluster.directory.engine.adapter.DirectoryStateStore;
 import java.io.IOException;
 import java.time.Clock;
@@ -56,12 +59,12 @@ import io.spillway.cluster.directory.engine.placement.NodeAdmission;
 import io.spillway.cluster.directory.engine.port.EventDirectory;
 import io.spillway.cluster.directory.engine.port.MemberDirectory;
 import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
-import io.spillway.cluster.directory.engine.replica.HostedGroups;
+import io.spillway.cluster.directory.engine.hosting.HostedGroups;
 import io.spillway.cluster.directory.engine.replica.ReadBarrier;
 import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
-import io.spillway.cluster.directory.engine.routing.GroupService;
-import io.spillway.cluster.directory.engine.routing.RemoteGroup;
-import io.spillway.cluster.directory.engine.routing.RootView;
+import io.spillway.cluster.directory.engine.server.GroupService;
+import io.spillway.cluster.directory.engine.protocol.RemoteGroup;
+import io.spillway.cluster.directory.engine.hosting.RootView;
 import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.rebuild.UnfinishedRestore;

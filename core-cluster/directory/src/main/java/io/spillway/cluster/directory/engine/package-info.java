@@ -1,7 +1,8 @@
 /**
- * Assembles the directory: commands are proposed to the log, log entries are applied to the files, and a flusher
- * reports how far the files are durable. The adapters for the cluster API's directory ports live here. Sibling packages
- * define what each command does to a file.
+ * Assembles the directory on one node. {@link DirectoryEngine} opens it, implements its ports, and runs the upkeep of
+ * usage counts, idle uploads and expired outcomes. No package below may know this one. From the bottom, they are
+ * member, storage, apply, protocol, copy, offline, replica, hosting, routing, placement, server, adapter and port, and
+ * each knows only earlier ones. What a command does to a file is defined outside the engine.
  */
 @NullMarked
 package io.spillway.cluster.directory.engine;

@@ -1,5 +1,7 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.directory.engine.member.DirectorySettings;
+import io.spillway.cluster.directory.engine.placement.ContainerCreation;
 import io.spillway.cluster.directory.Writes;
 import java.io.IOException;
 import java.nio.file.Path;

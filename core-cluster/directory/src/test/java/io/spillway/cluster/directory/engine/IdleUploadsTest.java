@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.directory.engine.member.DirectorySettings;
 import io.spillway.cluster.directory.Writes;
 import java.nio.file.Path;
 import java.time.Clock;

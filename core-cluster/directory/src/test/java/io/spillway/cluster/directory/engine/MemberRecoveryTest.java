@@ -1,7 +1,7 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.engine.replica.Staging;
-import io.spillway.cluster.directory.engine.replica.GroupFiles;
+import io.spillway.cluster.directory.engine.storage.Staging;
+import io.spillway.cluster.directory.engine.storage.GroupFiles;
 import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import io.spillway.cluster.directory.Writes;
 import java.io.IOException;
@@ -35,8 +35,8 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.engine.NodesTogether.Node;
-import io.spillway.cluster.directory.engine.recovery.FileTransfer;
-import io.spillway.cluster.directory.engine.recovery.ForcedQuorum;
+import io.spillway.cluster.directory.engine.copy.FileTransfer;
+import io.spillway.cluster.directory.engine.offline.ForcedQuorum;
 import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;

@@ -1,5 +1,7 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.directory.engine.member.GroupMember;
+import io.spillway.cluster.directory.engine.member.DirectorySettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

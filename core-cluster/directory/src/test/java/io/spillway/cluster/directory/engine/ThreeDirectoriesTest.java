@@ -1,6 +1,6 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.engine.replica.Staging;
+import io.spillway.cluster.directory.engine.storage.Staging;
 import io.spillway.cluster.directory.Writes;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -23,7 +23,7 @@ import io.spillway.cluster.directory.ObjectCommand.DeleteObject;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
-import io.spillway.cluster.directory.engine.DirectorySettings;
+import io.spillway.cluster.directory.engine.member.DirectorySettings;
 import io.spillway.cluster.directory.Writes;
 import io.spillway.cluster.directory.rebuild.DirectoryRebuilder.Secrets;
 import org.junit.jupiter.api.AfterEach;

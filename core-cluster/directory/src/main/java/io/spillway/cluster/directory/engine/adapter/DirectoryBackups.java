@@ -29,7 +29,7 @@ import io.spillway.cluster.directory.container.backup.BackupIncrement;
 import io.spillway.cluster.directory.container.backup.ContainerRestore;
 import io.spillway.cluster.directory.container.backup.InlineBodies;
 import io.spillway.cluster.directory.container.site.DeferredSections;
-import io.spillway.cluster.directory.engine.replica.DirectoryDiskSpace;
+import io.spillway.cluster.directory.engine.storage.DirectoryDiskSpace;
 import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import io.spillway.cluster.directory.namespace.NamespaceExtract;
 import io.spillway.cluster.directory.namespace.NamespaceFile;

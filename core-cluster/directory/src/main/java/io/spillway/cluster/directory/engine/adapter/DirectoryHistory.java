@@ -22,7 +22,7 @@ import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.container.ContainerReads;
-import io.spillway.cluster.directory.engine.ContainerCreation;
+import io.spillway.cluster.directory.engine.placement.ContainerCreation;
 import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 
 /** Implements bucket history and the protection queue on the container files. */

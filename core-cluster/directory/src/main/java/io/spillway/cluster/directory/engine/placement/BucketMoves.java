@@ -1,7 +1,7 @@
 package io.spillway.cluster.directory.engine.placement;
 
 import io.spillway.cluster.api.registry.StateStore;
-import io.spillway.cluster.directory.engine.routing.NodeCalls;
+import io.spillway.cluster.directory.engine.protocol.NodeCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -26,8 +26,8 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
-import io.spillway.cluster.directory.engine.routing.RemoteGroup;
-import io.spillway.cluster.directory.engine.routing.RootView;
+import io.spillway.cluster.directory.engine.protocol.RemoteGroup;
+import io.spillway.cluster.directory.engine.hosting.RootView;
 import io.spillway.cluster.directory.engine.routing.RoutedProposal;
 import io.spillway.cluster.directory.topology.BucketHome;
 import io.spillway.cluster.directory.topology.BucketLoad;

@@ -10,7 +10,7 @@ import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.directory.NamespaceCommand;
-import io.spillway.cluster.directory.engine.routing.RootView;
+import io.spillway.cluster.directory.engine.hosting.RootView;
 import io.spillway.cluster.directory.topology.BucketHome;
 import io.spillway.cluster.directory.topology.BucketLoad;
 

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-import io.spillway.cluster.directory.engine.routing.RootView;
+import io.spillway.cluster.directory.engine.hosting.RootView;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.directory.topology.GroupMap.Group;
 import io.spillway.cluster.directory.topology.GroupMap.Replica;

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.directory.SharedState;
-import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.member.GroupMember;
 import io.spillway.cluster.directory.engine.placement.Groups;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.link.NodeAddress;

@@ -1,4 +1,7 @@
-/** The narrow interfaces through which other modules use the directory. */
+/**
+ * The narrow interfaces through which other modules use the directory. They may name a member, the groups and an
+ * adapter, but never the engine that implements them.
+ */
 @NullMarked
 package io.spillway.cluster.directory.engine.port;
 

@@ -1,5 +1,12 @@
 package io.spillway.cluster.directory.engine.replica;
 
+import io.spillway.cluster.directory.engine.storage.Staging;
+import io.spillway.cluster.directory.engine.storage.GroupFiles;
+import io.spillway.cluster.directory.engine.apply.FileWorkers;
+import io.spillway.cluster.directory.engine.apply.Flusher;
+import io.spillway.cluster.directory.engine.storage.DirectoryDiskSpace;
+import io.spillway.cluster.directory.engine.apply.GroupApplier;
+import io.spillway.cluster.directory.engine.apply.GroupTime;
 import io.spillway.cluster.directory.engine.protocol.ReadIndex;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,11 +29,9 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.Directory.OperationId;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.container.ContainerFiles;
-import io.spillway.cluster.directory.engine.DirectorySettings;
-import io.spillway.cluster.directory.engine.GroupMember;
-import io.spillway.cluster.directory.engine.recovery.CatchUp;
-import io.spillway.cluster.directory.engine.recovery.FileRepairs;
-import io.spillway.cluster.directory.engine.recovery.OtherMembers;
+import io.spillway.cluster.directory.engine.member.DirectorySettings;
+import io.spillway.cluster.directory.engine.member.GroupMember;
+import io.spillway.cluster.directory.engine.protocol.OtherMembers;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.raft.Membership;
@@ -110,7 +115,7 @@ public final class DirectoryGroup implements AutoCloseable {
     }
 
     /** @param member the other members, if the directory is replicated */
-    static DirectoryGroup open(DirectorySettings settings, Optional<OtherMembers> member, Optional<Root> root,
+    public static DirectoryGroup open(DirectorySettings settings, Optional<OtherMembers> member, Optional<Root> root,
             Clock clock,
             LongSupplier ticks, RandomGenerator random) throws IOException {
         Staging.finishInstall(settings.folder());
@@ -302,7 +307,7 @@ public final class DirectoryGroup implements AutoCloseable {
      *
      * @throws IOException if the log cannot be opened at that address; the node then becomes a member at its next start
      */
-    synchronized void bootstrap(OtherMembers group) throws IOException {
+    public synchronized void bootstrap(OtherMembers group) throws IOException {
         GroupMember member = group.self();
         if (others.isPresent()) {
             throw new IllegalStateException("this node is a member already");
@@ -367,7 +372,7 @@ public final class DirectoryGroup implements AutoCloseable {
     }
 
     /** Returns why the group rejects writes, or empty if it accepts them. */
-    Optional<ContainerFiles.Damage> writeBlocker() {
+    public Optional<ContainerFiles.Damage> writeBlocker() {
         Optional<String> why = running.log.acceptsProposals()
                 ? diskSpace.refusalOfGrowth().map(Refusal.NoRoom::reason)
                 : Optional.of(

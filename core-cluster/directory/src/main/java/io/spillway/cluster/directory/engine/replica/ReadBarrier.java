@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine.replica;
 
+import io.spillway.cluster.directory.engine.apply.GroupApplier;
 import io.spillway.cluster.directory.engine.protocol.ReadIndex;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,8 @@
 package io.spillway.cluster.directory.engine.routing;
 
-import io.spillway.cluster.directory.engine.replica.Staging;
+import io.spillway.cluster.directory.engine.protocol.RemoteGroup;
+import io.spillway.cluster.directory.engine.hosting.RootView;
+import io.spillway.cluster.directory.engine.storage.Staging;
 import io.spillway.cluster.directory.engine.protocol.Retries;
 import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.IOException;
@@ -34,11 +36,11 @@ import io.spillway.cluster.directory.command.RemoteCalls;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.container.setting.ContainerSettings;
-import io.spillway.cluster.directory.engine.DirectorySettings;
-import io.spillway.cluster.directory.engine.recovery.CopySources;
+import io.spillway.cluster.directory.engine.member.DirectorySettings;
+import io.spillway.cluster.directory.engine.copy.CopySources;
 import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
-import io.spillway.cluster.directory.engine.replica.GroupTime;
-import io.spillway.cluster.directory.engine.replica.HostedGroups;
+import io.spillway.cluster.directory.engine.apply.GroupTime;
+import io.spillway.cluster.directory.engine.hosting.HostedGroups;
 import io.spillway.cluster.directory.engine.replica.ReadBarrier;
 import io.spillway.cluster.directory.group.WorkQueries;
 import io.spillway.cluster.directory.namespace.NamespaceFile;

@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine.routing;
 
+import io.spillway.cluster.directory.engine.protocol.RemoteGroup;
 import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.UncheckedIOException;
 import java.util.Comparator;

@@ -1,5 +1,7 @@
 package io.spillway.cluster.directory.engine.routing;
 
+import io.spillway.cluster.directory.engine.protocol.LeaderCalls;
+import io.spillway.cluster.directory.engine.hosting.RootView;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

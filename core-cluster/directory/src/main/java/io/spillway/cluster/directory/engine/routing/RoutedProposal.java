@@ -1,5 +1,7 @@
 package io.spillway.cluster.directory.engine.routing;
 
+import io.spillway.cluster.directory.engine.protocol.RemoteGroup;
+import io.spillway.cluster.directory.engine.hosting.RootView;
 import io.spillway.cluster.directory.engine.protocol.Retries;
 import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.IOException;
