@@ -225,10 +225,10 @@ public final class ArrivingChunks implements AutoCloseable {
         synchronized (beginLock) {
             DirectoryStream.IncomingWrite arrival = stream.incomingWrite(container.ref(), version);
             if (!arrival.begun() && arrival.write().equals(write)) {
-                node.proposals().apply(context, new BeginWrite(container.ref(), write, key), subject);
+                node.apply(context, new BeginWrite(container.ref(), write, key), subject);
             }
         }
-        node.proposals().apply(context, new StageMetachunks(container.ref(), write, stored), subject);
+        node.apply(context, new StageMetachunks(container.ref(), write, stored), subject);
     }
 
     /** Frees the files and memory of metachunks that the other site has stopped sending. */

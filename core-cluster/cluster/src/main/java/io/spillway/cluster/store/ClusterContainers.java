@@ -64,7 +64,7 @@ abstract class ClusterContainers implements Containers {
         if (outcome instanceof Outcome.Refused(Refusal.NameTaken taken)) {
             throw new ObjectStoreException.ContainerExists(name, taken.owner().equals(account));
         }
-        Proposals.requireApplied(outcome, CommandSubject.of(name));
+        CommandSubject.of(name).requireApplied(outcome);
     }
 
     @Override
@@ -89,7 +89,7 @@ abstract class ClusterContainers implements Containers {
                 && node.clock().instant().isBefore(context.deadline()) && abortUploadsIfEmpty(context, container)) {
             outcome = directory.deleteContainer(container.ref());
         }
-        Proposals.requireApplied(outcome, CommandSubject.of(name));
+        CommandSubject.of(name).requireApplied(outcome);
     }
 
     /** Aborts one page of uploads, unless the container has versions. Returns whether it aborted any. */
@@ -104,7 +104,7 @@ abstract class ClusterContainers implements Containers {
                 .listUploads(container.ref(),
                         new UploadListRequest("", "", "", Optional.empty(), ListRequest.MAX_LIMIT))
                 .uploads()) {
-            aborted |= node.proposals().propose(context, new ObjectCommand.AbortUpload(container.ref(), upload.id(),
+            aborted |= node.propose(context, new ObjectCommand.AbortUpload(container.ref(), upload.id(),
                     Optional.empty())) instanceof Outcome.Applied;
         }
         return aborted;
@@ -130,7 +130,7 @@ abstract class ClusterContainers implements Containers {
     @Override
     public void tagContainer(RequestContext context, ContainerName name, Tags tags) throws ObjectStoreException {
         ContainerEntry container = access.resolveAndAuthorise(context, Action.TAG_CONTAINER, name);
-        node.proposals().apply(context, new FileCommand.TagContainer(container.ref(), tags), CommandSubject.of(name));
+        node.apply(context, new FileCommand.TagContainer(container.ref(), tags), CommandSubject.of(name));
     }
 
     @Override
@@ -148,7 +148,7 @@ abstract class ClusterContainers implements Containers {
                 throw new ObjectStoreException.NoSuchWebhook(rule.webhook());
             }
         }
-        node.proposals().apply(context, new FileCommand.SetNotifications(container.ref(), rules),
+        node.apply(context, new FileCommand.SetNotifications(container.ref(), rules),
                 CommandSubject.of(name));
     }
 
@@ -164,7 +164,7 @@ abstract class ClusterContainers implements Containers {
             throw new IllegalArgumentException("versioning can be suspended, but not turned off once enabled");
         }
         ContainerEntry container = access.resolveAndAuthorise(context, Action.SET_VERSIONING, name);
-        node.proposals().apply(context, new FileCommand.SetVersioning(container.ref(), versioning),
+        node.apply(context, new FileCommand.SetVersioning(container.ref(), versioning),
                 CommandSubject.of(name));
     }
 
@@ -181,7 +181,7 @@ abstract class ClusterContainers implements Containers {
         if (settings.retention().isPresent()) {
             node.requireRetentionWithinLimit(settings.retention().get());
         }
-        node.proposals().apply(context, new FileCommand.LockContainer(container.ref(), settings),
+        node.apply(context, new FileCommand.LockContainer(container.ref(), settings),
                 CommandSubject.of(name));
     }
 
@@ -195,7 +195,7 @@ abstract class ClusterContainers implements Containers {
     public void setLifecycle(RequestContext context, ContainerName name, Optional<StoredLifecycle> lifecycle)
             throws ObjectStoreException {
         ContainerEntry container = access.resolveAndAuthorise(context, Action.SET_LIFECYCLE, name);
-        node.proposals().apply(context, new FileCommand.SetLifecycle(container.ref(), lifecycle),
+        node.apply(context, new FileCommand.SetLifecycle(container.ref(), lifecycle),
                 CommandSubject.of(name));
     }
 

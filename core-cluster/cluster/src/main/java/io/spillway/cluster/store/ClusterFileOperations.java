@@ -301,12 +301,12 @@ final class ClusterFileOperations implements FileOperations {
     /** Returns false if an object has changed since it was read. */
     private boolean commit(RequestContext context, ContainerEntry container, ContainerCommand command)
             throws ObjectStoreException {
-        return switch (node.proposals().propose(context, command)) {
+        return switch (node.propose(context, command)) {
             case Outcome.Refused(Refusal.ConditionFailed _) -> false;
             case Outcome.Refused(Refusal.VersionStays _) -> throw new ObjectStoreException.CopyRequired(
                     "bucket " + container.name() + " keeps versions, which cannot change");
             case Outcome other -> {
-                Proposals.requireApplied(other, CommandSubject.of(container.name()));
+                CommandSubject.of(container.name()).requireApplied(other);
                 yield true;
             }
         };

@@ -30,9 +30,9 @@ record ClusterLedger(LocalNode node, AccessCheck access) implements Ledger {
     public long update(ContainerName bucket, List<Change> changes) throws ObjectStoreException {
         long applied = 0;
         for (List<Change> batch : changes.stream().gather(Gatherers.windowFixed(CHANGES_PER_COMMAND)).toList()) {
-            Outcome outcome = node.proposals().propose(CONTEXT,
+            Outcome outcome = node.propose(CONTEXT,
                     new TieringCommand.UpdateLedger(access.find(bucket).ref(), batch));
-            Proposals.requireApplied(outcome, CommandSubject.of(bucket));
+            CommandSubject.of(bucket).requireApplied(outcome);
             applied += ((Outcome.Moved) outcome).versions();
         }
         return applied;

@@ -90,13 +90,13 @@ public final class ClusterObjectStore extends ClusterReads implements ObjectStor
                 Action.TAG_OBJECT,
                 ref);
         ContainerEntry container = target.container();
-        Outcome outcome = node.proposals().propose(context,
+        Outcome outcome = node.propose(context,
                 new ObjectCommand.TagObject(container.ref(), ref.key(), ref.version(), tags));
         if (outcome instanceof Outcome.Refused(Refusal.NoSuchKey _)
                 || outcome instanceof Outcome.Refused(Refusal.NoSuchVersion _)) {
             throw notFoundError(container, ref);
         }
-        Proposals.requireApplied(outcome, CommandSubject.of(ref, WriteCondition.ALWAYS));
+        CommandSubject.of(ref, WriteCondition.ALWAYS).requireApplied(outcome);
     }
 
     @Override
@@ -111,7 +111,7 @@ public final class ClusterObjectStore extends ClusterReads implements ObjectStor
     @Override
     public void setAcl(RequestContext context, ObjectRef version, Acl acl) throws ObjectStoreException {
         ContainerEntry container = access.resolveAndAuthorise(context, Action.TAG_OBJECT, version).container();
-        node.proposals().apply(
+        node.apply(
                 context, new ObjectCommand.SetObjectAcl(container.ref(), version.key(),
                         version.version().orElseThrow(), acl.encode(container.account()), Optional.empty()),
                 CommandSubject.of(version, WriteCondition.ALWAYS));
@@ -136,13 +136,13 @@ public final class ClusterObjectStore extends ClusterReads implements ObjectStor
         }
         // S3 has no bypass header for legal holds, so the bypass is always requested.
         Bypass asked = change instanceof ObjectLock.Change.Hold ? Bypass.GOVERNANCE : bypass;
-        Outcome outcome = node.proposals().propose(context, new ObjectCommand.LockObject(container.ref(), ref.key(),
+        Outcome outcome = node.propose(context, new ObjectCommand.LockObject(container.ref(), ref.key(),
                 ref.version(), change, access.permittedBypass(context, asked, target, ref.key())));
         if (outcome instanceof Outcome.Refused(Refusal.NoSuchKey _)
                 || outcome instanceof Outcome.Refused(Refusal.NoSuchVersion _)) {
             throw notFoundError(container, ref);
         }
-        Proposals.requireApplied(outcome, CommandSubject.of(ref, WriteCondition.ALWAYS));
+        CommandSubject.of(ref, WriteCondition.ALWAYS).requireApplied(outcome);
     }
 
     @Override
@@ -150,7 +150,7 @@ public final class ClusterObjectStore extends ClusterReads implements ObjectStor
             throws ObjectStoreException {
         StoredAccess target = access.resolveAndAuthorise(context, Action.DELETE_OBJECT, ref);
         ContainerEntry container = target.container();
-        Outcome.Applied applied = node.proposals().apply(context, new ObjectCommand.DeleteObject(container.ref(),
+        Outcome.Applied applied = node.apply(context, new ObjectCommand.DeleteObject(container.ref(),
                 ref.key(), ref.version(), toStoredCondition(context, ref, condition), node.newVersion(),
                 node.settings().graces(),
                 access.permittedBypass(context, bypass, target, ref.key())),

@@ -1,5 +1,6 @@
 package io.spillway.cluster.store;
 
+import io.spillway.cluster.directory.Outcome;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -37,7 +38,19 @@ record CommandSubject(ContainerName container, Optional<ObjectKey> key, Optional
                 condition);
     }
 
-    ObjectStoreException toException(Refusal refusal) {
+    /** @throws ObjectStoreException.OutcomeUnknown if the proposal timed out */
+    Outcome.Applied requireApplied(Outcome outcome) throws ObjectStoreException {
+        return switch (outcome) {
+            case Outcome.Applied applied -> applied;
+            case Outcome.Refused refused -> throw toException(refused.refusal());
+            case Outcome.Unknown unknown -> throw new ObjectStoreException.OutcomeUnknown(
+                    "the write to " + container + key.map(name -> "/" + name).orElse("")
+                            + " was not confirmed in time (" + unknown.reason()
+                            + "); check whether it succeeded before you retry");
+        };
+    }
+
+    private ObjectStoreException toException(Refusal refusal) {
         return switch (refusal) {
             case Refusal.NamespaceConflict(String reason) ->
                 new ObjectStoreException.Unavailable(reason, Duration.ofSeconds(1));

@@ -1,5 +1,11 @@
 package io.spillway.cluster.store;
 
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.ContainerCommand;
+import io.spillway.cluster.directory.Command;
+import io.spillway.cluster.api.object.RequestContext.Principal;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.change.Origin;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,6 +46,9 @@ import io.spillway.cluster.placement.StoragePolicy;
 public record LocalNode(StoreSettings settings, Directory directory, Conscience conscience, OpenReads reads,
         RemoteChunks remote,
         BooleanSupplier hasInlineSpace, Executor threads, InstantSource clock, RandomGenerator random) {
+    /** A proposal gets this long even near the deadline, since most finish sooner. */
+    private static final Duration MIN_TIMEOUT = Duration.ofSeconds(1);
+
     /** Returns this node with another reader of remote data. */
     public LocalNode withRemote(RemoteChunks other) {
         return new LocalNode(settings, directory, conscience, reads, other, hasInlineSpace, threads, clock, random);
@@ -76,8 +85,37 @@ public record LocalNode(StoreSettings settings, Directory directory, Conscience 
                                         + " are missing; set them with: spillway namespace create")));
     }
 
-    Proposals proposals() {
-        return new Proposals(directory, clock);
+    Outcome propose(RequestContext context, Command command) {
+        return propose(context, Origin.Way.DIRECT, command);
+    }
+
+    /** Proposes a command in the name of the request's principal, and within its deadline. */
+    Outcome propose(RequestContext context, Origin.Way way, Command command) {
+        String by = switch (context.principal()) {
+            case Principal.AccountPrincipal client ->
+                context.operator().map(Origin.OPERATOR_PREFIX::concat).orElse(client.accessKeyId());
+            case Principal.SystemPrincipal(String component) -> component;
+        };
+        Optional<Origin.Request> request = command instanceof ContainerCommand change
+                ? context.client().filter(_ -> directory.isFollowed(change.container()))
+                        .map(address -> new Origin.Request(context.requestId(), address))
+                : Optional.empty();
+        return directory.propose(directory.newOperation(), new Origin(by, way, request), command,
+                timeoutFor(context.deadline()));
+    }
+
+    private Duration timeoutFor(Instant deadline) {
+        Instant now = clock.instant();
+        if (deadline.isAfter(now.plus(Directory.PROPOSAL_TIMEOUT))) {
+            return Directory.PROPOSAL_TIMEOUT;
+        }
+        Duration left = Duration.between(now, deadline);
+        return left.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : left;
+    }
+
+    /** @throws ObjectStoreException.OutcomeUnknown if the proposal timed out */
+    Outcome.Applied apply(RequestContext context, Command command, CommandSubject subject) throws ObjectStoreException {
+        return subject.requireApplied(propose(context, command));
     }
 
     /** Creates a version ID, and notifies a gateway that is waiting for it. */

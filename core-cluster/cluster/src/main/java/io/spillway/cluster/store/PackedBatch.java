@@ -130,14 +130,14 @@ final class PackedBatch implements ObjectImports.Batch {
                     uploaded.entries().get(i), clampTime.apply(object.history.lastModified()),
                     object.history.lastRead().map(clampTime), object.condition));
         }
-        Outcome outcome = node.proposals().propose(context, new ObjectCommand.ImportPack(container.ref(),
+        Outcome outcome = node.propose(context, new ObjectCommand.ImportPack(container.ref(),
                 uploaded.receipt(), PackEntry.bytes(uploaded.entries().subList(0, to)), objects,
                 node.settings().graces()));
         if (outcome instanceof Outcome.Refused(Refusal.TooLarge _) && objects.size() > 1) {
             commitRange(uploaded, from, from + objects.size() / 2);
             commitRange(uploaded, from + objects.size() / 2, to);
         } else if (!PendingWrite.isPermanentlyRefused(outcome)) {
-            List<Outcome> each = ((Outcome.Each) Proposals.requireApplied(outcome, CommandSubject.of(container.name())))
+            List<Outcome> each = ((Outcome.Each) CommandSubject.of(container.name()).requireApplied(outcome))
                     .outcomes();
             IntStream.range(0, each.size()).filter(i -> each.get(i) instanceof Outcome.Written)
                     .forEach(i -> stored.add(objects.get(i).head().key()));

@@ -132,7 +132,7 @@ final class PendingWrite implements AutoCloseable {
     }
 
     private void applyCommand(ContainerCommand command) throws ObjectStoreException {
-        node.proposals().apply(context, command, subject());
+        node.apply(context, command, subject());
     }
 
     private CommandSubject subject() {
@@ -151,9 +151,16 @@ final class PendingWrite implements AutoCloseable {
     Outcome.Applied commit(Origin.Way way, ContainerCommand command, CommandSubject subject)
             throws ObjectStoreException {
         beginCommit();
-        Outcome outcome = node.proposals().propose(context, way, command);
+        Outcome outcome = node.propose(context, way, command);
         endCommit(outcome);
-        return Proposals.requireApplied(outcome, subject);
+        return subject.requireApplied(outcome);
+    }
+
+    static Outcome.Written requireWritten(Outcome.Applied applied) {
+        if (applied instanceof Outcome.Written written) {
+            return written;
+        }
+        throw new IllegalStateException("the directory answered a write with " + applied);
     }
 
     /** Keeps the chunk files from now on, because a command that names them may be applied. */
@@ -199,7 +206,7 @@ final class PendingWrite implements AutoCloseable {
     }
 
     private boolean abandon() {
-        return node.proposals().propose(context,
+        return node.propose(context,
                 new ObjectCommand.AbandonWrite(container.ref(), id)) instanceof Outcome.Applied;
     }
 }

@@ -216,7 +216,7 @@ public final class RecalledChunks implements LocalChunks {
         ContainerEntry entry = container(container);
         version(entry, generation);
         WriteId write = WriteId.of(node.newVersion());
-        node.proposals().apply(CONTEXT, new ObjectCommand.BeginWrite(container, write, generation.key()),
+        node.apply(CONTEXT, new ObjectCommand.BeginWrite(container, write, generation.key()),
                 CommandSubject.of(entry.name(), generation.key(), WriteCondition.ALWAYS));
         return write.value();
     }
@@ -233,7 +233,7 @@ public final class RecalledChunks implements LocalChunks {
         ContainerEntry entry = container(container);
         WriteId write = new WriteId(writeId);
         Metachunk stored = write(entry, generation, write, metachunk, bytes);
-        node.proposals().apply(CONTEXT, new ObjectCommand.StageMetachunks(container, write, List.of(stored)),
+        node.apply(CONTEXT, new ObjectCommand.StageMetachunks(container, write, List.of(stored)),
                 CommandSubject.of(entry.name(), generation.key(), WriteCondition.ALWAYS));
     }
 

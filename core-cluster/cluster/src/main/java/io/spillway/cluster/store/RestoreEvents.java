@@ -70,8 +70,7 @@ public final class RestoreEvents {
     void recordRequest(RequestContext context, ContainerEntry bucket, ObjectVersion version)
             throws ObjectStoreException {
         if (hasMatchingRule(bucket, version, ObjectEvent.RESTORING)) {
-            Outcome.Applied _ = node.proposals()
-                    .propose(context,
+            Outcome.Applied _ = node.propose(context,
                             new TieringCommand.NoteRestore(bucket.ref(), version.key(), version.version(), false))
                     .applied();
         }

@@ -73,7 +73,7 @@ public record SalvageWrites(LocalNode node) {
     public void putDeleteMarker(ContainerEntry bucket, ObjectKey key, VersionId marker, Instant modified,
             WriteCondition condition)
             throws ObjectStoreException {
-        node.proposals().apply(context(),
+        node.apply(context(),
                 new ObjectCommand.ImportMarker(bucket.ref(), key, marker, modified, condition,
                         node.settings().graces()),
                 CommandSubject.of(bucket.name(), key, condition));

@@ -1,5 +1,6 @@
 package io.spillway.cluster.store;
 
+import io.spillway.cluster.directory.Outcome;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -58,12 +59,12 @@ final class UploadCompletion {
         List<PartStat> parts = selectParts(asked.parts(), loadParts(container, ref));
         ObjectHead head = buildHead(upload.head(), parts);
         requireClaim(asked.claim(), upload.head(), head);
-        return head.stat(container.name(), Proposals.requireWritten(Proposals.requireApplied(
-                node.proposals().propose(context, Origin.Way.UPLOAD,
+        Outcome outcome = node.propose(context, Origin.Way.UPLOAD,
                         new ObjectCommand.CompleteUpload(container.ref(), ref.id(), version,
                                 parts.stream().map(PartStat::number).toList(), head.etag(), head.checksums(),
-                                asked.condition(), node.settings().graces())),
-                CommandSubject.of(ref, asked.condition()))));
+                                asked.condition(), node.settings().graces()));
+        return head.stat(container.name(),
+                PendingWrite.requireWritten(CommandSubject.of(ref, asked.condition()).requireApplied(outcome)));
     }
 
     private ObjectStat findCompletedObject(ContainerEntry container, MultipartUploads.UploadRef ref, UploadEntry upload)

@@ -94,7 +94,7 @@ final class Uploads implements MultipartUploads {
         }
         UploadHead head = new UploadHead(request.key(), attributes, request.tags(),
                 checksum(request, kind), kind, policy.name(), request.condition(), request.lock());
-        node.proposals().apply(context, new ObjectCommand.BeginUpload(container.ref(), id, head),
+        node.apply(context, new ObjectCommand.BeginUpload(container.ref(), id, head),
                 CommandSubject.of(request.container(), request.key(), WriteCondition.ALWAYS));
         return id;
     }
@@ -226,7 +226,7 @@ final class Uploads implements MultipartUploads {
     public void abortUpload(RequestContext context, UploadRef ref) throws ObjectStoreException {
         ContainerEntry container = access.resolveAndAuthorise(context, Action.ABORT_UPLOAD, ref);
         requireOpenUpload(container, ref);
-        node.proposals().apply(context,
+        node.apply(context,
                 new ObjectCommand.AbortUpload(container.ref(), ref.id(), Optional.empty()),
                 CommandSubject.of(ref, WriteCondition.ALWAYS));
     }

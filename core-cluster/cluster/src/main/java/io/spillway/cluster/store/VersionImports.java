@@ -111,7 +111,7 @@ final class VersionImports implements ObjectImports {
             }
             ImportObject object = prepareCommit(
                     new UncommittedVersion(write, version, head, request.condition(), history));
-            return head.stat(container.name(), Proposals.requireWritten(write.commit(Origin.Way.DIRECT,
+            return head.stat(container.name(), PendingWrite.requireWritten(write.commit(Origin.Way.DIRECT,
                     new ObjectCommand.ImportRemote(object, pack.receipt()),
                     CommandSubject.of(container.name(), request.key(), request.condition()))));
         }
@@ -154,7 +154,7 @@ final class VersionImports implements ObjectImports {
     private ObjectStat commitSingle(RequestContext context, UncommittedVersion object) throws ObjectStoreException {
         ContainerName bucket = object.write().container().name();
         ImportObject command = prepareCommit(object);
-        ObjectStat stat = object.head().stat(bucket, Proposals.requireWritten(object.write().commit(Origin.Way.DIRECT,
+        ObjectStat stat = object.head().stat(bucket, PendingWrite.requireWritten(object.write().commit(Origin.Way.DIRECT,
                 command,
                 CommandSubject.of(bucket, object.head().key(), object.condition()))));
         if (command.lastRead().isEmpty() && object.history().lastRead().isPresent()) {
@@ -226,13 +226,13 @@ final class VersionImports implements ObjectImports {
                 commits.add(prepareCommit(object));
             }
             objects.forEach(object -> object.write().beginCommit());
-            Outcome outcome = node.proposals().propose(context,
+            Outcome outcome = node.propose(context,
                     new ObjectCommand.ImportObjects(container.ref(), commits));
             for (int i = 0; i < objects.size(); i++) {
                 Outcome own = outcome instanceof Outcome.Each(List<Outcome> each) ? each.get(i) : outcome;
                 objects.get(i).write().endCommit(own);
                 if (!PendingWrite.isPermanentlyRefused(own)) {
-                    Proposals.requireWritten(Proposals.requireApplied(own, CommandSubject.of(container.name())));
+                    PendingWrite.requireWritten(CommandSubject.of(container.name()).requireApplied(own));
                     stored.add(objects.get(i).head().key());
                 }
             }
@@ -257,7 +257,7 @@ final class VersionImports implements ObjectImports {
         if (directory.findIncludingExpired(container.ref(), ref.key(), version)
                 .filter(found -> found.lastRead().orElse(Instant.EPOCH).isBefore(read.minus(READ_STEP)))
                 .isPresent()) {
-            node.proposals().apply(context, new TieringCommand.NoteReads(container.ref(),
+            node.apply(context, new TieringCommand.NoteReads(container.ref(),
                     List.of(new TieringCommand.ReadNote(ref.key(), version, read))),
                     CommandSubject.of(container.name()));
         }
@@ -267,7 +267,7 @@ final class VersionImports implements ObjectImports {
     public void importChangeTime(RequestContext context, ObjectRef ref, String time) throws ObjectStoreException {
         ContainerEntry container = access.resolveAndAuthorise(context, Action.WRITE_OBJECT, ref.container(), ref.key());
         if (directory.levels().has(FormatFeature.CHANGE_TIME_NOTES)) {
-            node.proposals().apply(context,
+            node.apply(context,
                     new ObjectCommand.NoteChangeTime(container.ref(), ref.key(), ref.version().orElseThrow(), time),
                     CommandSubject.of(container.name()));
         }
@@ -279,7 +279,7 @@ final class VersionImports implements ObjectImports {
             throws ObjectStoreException {
         ContainerEntry container = access.resolveAndAuthorise(context, Action.DELETE_OBJECT, name, key);
         VersionId marker = node.newVersion();
-        node.proposals().apply(context, new ObjectCommand.ImportMarker(container.ref(), key, marker,
+        node.apply(context, new ObjectCommand.ImportMarker(container.ref(), key, marker,
                 clampTime(lastModified), condition, node.settings().graces()), CommandSubject.of(name, key, condition));
         return marker;
     }

@@ -119,7 +119,7 @@ final class VersionWrites {
                 version, head, write.unstaged(), condition, node.settings().graces())),
                 CommandSubject.of(container.name(), head.key(), condition));
         return ClusterReads.withExpiration(directory, container, head.stat(container.name(),
-                Proposals.requireWritten(written)));
+                PendingWrite.requireWritten(written)));
     }
 
     ObjectStat copy(RequestContext context, CopyRequest request,
@@ -172,13 +172,13 @@ final class VersionWrites {
         ObjectAttributes attributes = access.stored(container).ofNewObject(context,
                 attributesOfCopy(context, request, source));
         ObjectRef ref = new ObjectRef(container.name(), source.key(), Optional.of(source.version()));
-        Outcome outcome = node.proposals().propose(context, new ObjectCommand.ReplaceAttributes(container.ref(),
+        Outcome outcome = node.propose(context, new ObjectCommand.ReplaceAttributes(container.ref(),
                 source.key(), source.version(), Envelope.replace(attributes, Envelope.of(source.head().attributes())),
                 request.tags(), request.condition()));
         if (outcome instanceof Outcome.Refused(Refusal.VersionStays _)) {
             return false;
         }
-        Proposals.requireApplied(outcome, CommandSubject.of(ref, request.condition()));
+        CommandSubject.of(ref, request.condition()).requireApplied(outcome);
         return true;
     }
 

@@ -1,5 +1,7 @@
 package io.spillway.cluster.directory.engine;
 
+import java.util.OptionalLong;
+import io.spillway.cluster.directory.engine.routing.RoutedProposal;
 import io.spillway.cluster.directory.engine.member.GroupMember;
 import io.spillway.cluster.directory.engine.placement.ContainerCreation;
 import io.spillway.cluster.directory.engine.member.DirectorySettings;
@@ -307,7 +309,7 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
 
     @Override
     public Outcome propose(OperationId operation, Origin origin, Command command, Duration timeout) {
-        return router.propose(operation, origin, command, timeout);
+        return new RoutedProposal(router.hosted(), operation, origin, command, OptionalLong.empty()).send(timeout);
     }
 
     @Override

@@ -178,7 +178,7 @@ class ContainerCreationTest {
     void aDroppedFileThatIsBeingReadIsRemovedByALaterFlush() throws Exception {
         ContainerRef ref = create(BUCKET);
         DirectoryGroup group = directory.router().soleGroup().orElseThrow();
-        var file = group.buckets().withFile(ref, open -> open.logged());
+        var file = group.withFile(ref, open -> open.logged());
         file.retain();
         directory.deleteContainer(ref).applied();
         directory.resumePendingContainers();

@@ -415,7 +415,7 @@ class MemberRecoveryTest {
         long term = nodes.leader().engine().term();
         for (Node node : all) {
             node.engine().awaitCurrent();
-            var _ = node.engine().group().buckets().withFile(bucket,
+            var _ = node.engine().group().withFile(bucket,
                     open -> open.logged().write(file -> file.update("UPDATE version SET crc=crc+1")));
         }
 
@@ -428,7 +428,7 @@ class MemberRecoveryTest {
         for (Node node : all) {
             awaitLogReleased(node);
             assertThat(node.engine().term()).isEqualTo(term);
-            boolean found = node.engine().group().buckets().withFile(bucket,
+            boolean found = node.engine().group().withFile(bucket,
                     open -> open.read(reads -> reads.current(new ObjectKey("good")).isPresent()));
             assertThat(found).isTrue();
         }

@@ -23,6 +23,14 @@ import java.util.stream.Stream;
  * {@link #batchShare} of the active writers.
  */
 final class Batcher implements AutoCloseable {
+    /**
+     * An operation that waits for its answer.
+     *
+     * @param deadline by {@link System#nanoTime}, after which its caller no longer waits
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared, and the array never leaves this package
+    record Proposal(byte[] operation, long deadline, CompletableFuture<byte[]> answer) {}
+
     interface EntryWriter {
         /**
          * Appends an entry behind all earlier ones. An entry whose future fails may be retried; one for which this

@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.raft;
 
+import io.spillway.cluster.directory.raft.Batcher.Proposal;
 import io.spillway.cluster.api.state.LogPosition;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -155,12 +155,21 @@ public final class HostedGroups implements AutoCloseable {
         tasks.forEach(PeriodicTask::start);
     }
 
+    public DirectorySettings settings() {
+        return settings;
+    }
+
     public RootView root() {
         return root;
     }
 
     public Optional<DirectoryGroup> replica(int group) {
         return Optional.ofNullable(runningGroups.get(group));
+    }
+
+    /** The replica on this node that takes a group's requests. */
+    public Optional<DirectoryGroup> localReplica(int group) {
+        return group == GroupMap.ROOT_GROUP ? root.replica() : replica(group).filter(DirectoryGroup::leads);
     }
 
     public Map<Integer, DirectoryGroup> all() {

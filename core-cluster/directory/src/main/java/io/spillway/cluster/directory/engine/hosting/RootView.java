@@ -1,5 +1,7 @@
 package io.spillway.cluster.directory.engine.hosting;
 
+import io.spillway.cluster.directory.ContainerCommand;
+import io.spillway.cluster.directory.Command;
 import io.spillway.cluster.directory.engine.protocol.RemoteGroup;
 import java.io.IOException;
 import java.time.Clock;
@@ -192,6 +194,10 @@ public final class RootView implements DirectoryGroup.Root, AutoCloseable {
 
     public BucketHome bucketHomeOf(ContainerRef bucket) {
         return namespace().groups().bucketHomeOf(bucket);
+    }
+
+    public BucketHome bucketHomeOf(Command command) {
+        return command instanceof ContainerCommand change ? bucketHomeOf(change.container()) : BucketHome.ROOT;
     }
 
     @Override

@@ -305,7 +305,7 @@ public final class BucketMoves {
     }
 
     private void proposeStep(int group, Handoff step) throws IOException {
-        Outcome outcome = new RoutedProposal(router, router.newOperation(), Origin.APPLIANCE, step,
+        Outcome outcome = new RoutedProposal(router.hosted(), router.newOperation(), Origin.APPLIANCE, step,
                 OptionalLong.of(root.term()))
                 .sendTo(group, System.nanoTime() + RemoteGroup.DOWN_AFTER.toNanos());
         if (!(outcome instanceof Outcome.Refused(Refusal refusal) && isNeedless(step.step(), refusal))) {

@@ -167,7 +167,7 @@ public final class ContainerCreation {
     }
 
     private Outcome forwardToRootLeader(Command first) {
-        Outcome outcome = new RoutedProposal(router, router.newOperation(), Origin.APPLIANCE, first,
+        Outcome outcome = new RoutedProposal(router.hosted(), router.newOperation(), Origin.APPLIANCE, first,
                 OptionalLong.empty())
                 .forward(GroupMap.ROOT_GROUP, DirectoryProtocol.CONTAINER_PATH, Directory.PROPOSAL_TIMEOUT);
         boolean _ = router.root().catchUp();

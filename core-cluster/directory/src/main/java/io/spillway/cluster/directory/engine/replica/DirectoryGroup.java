@@ -1,5 +1,9 @@
 package io.spillway.cluster.directory.engine.replica;
 
+import io.spillway.cluster.directory.group.WorkIndex;
+import io.spillway.cluster.directory.container.ContainerFile;
+import io.spillway.cluster.api.change.ContainerRef;
+import java.util.function.Function;
 import io.spillway.cluster.directory.engine.storage.Staging;
 import io.spillway.cluster.directory.engine.storage.GroupFiles;
 import io.spillway.cluster.directory.engine.apply.FileWorkers;
@@ -40,8 +44,6 @@ import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;
-import io.spillway.cluster.directory.topology.GroupMap;
-import io.spillway.cluster.directory.topology.GroupSurvey;
 import io.spillway.cluster.link.RefusedCall;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,7 +55,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DirectoryGroup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryGroup.class);
-    static final Duration RETRY_AFTER = Duration.ofSeconds(5);
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
     /** Longer than a leader election takes. */
     private static final Duration CURRENT_CHECK_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
@@ -177,10 +179,6 @@ public final class DirectoryGroup implements AutoCloseable {
 
     public GroupProposals proposals() {
         return new GroupProposals(this);
-    }
-
-    public GroupBuckets buckets() {
-        return new GroupBuckets(this);
     }
 
     FileRepairs repairs() {
@@ -352,16 +350,6 @@ public final class DirectoryGroup implements AutoCloseable {
         return others.orElseThrow().self().name();
     }
 
-    /** @param fit whether the node can do a leader's work */
-    public GroupSurvey.Status status(boolean fit) {
-        boolean leads = leads();
-        List<GroupMap.Replica> members = members().stream().map(GroupMember::toReplica).toList();
-        return new GroupSurvey.Status(name(), term(), appliedIndex(), leads,
-                fit && !catchUp.isCopying() && applier().firstSkippedIndex() == Long.MAX_VALUE
-                        && log().acceptsProposals(),
-                leads && log().hasStableMembers() ? members : List.of());
-    }
-
     /** Waits until a read of this leader's files is linearizable. */
     public void confirmLeadership() throws RefusedCall {
         try {
@@ -369,6 +357,50 @@ public final class DirectoryGroup implements AutoCloseable {
         } catch (ProposalOutcomeUnknown e) {
             throw new RefusedCall(RefusedCall.CONFLICT, String.valueOf(e.getMessage()));
         }
+    }
+
+    /**
+     * Queries a bucket's file like {@link #withFile}, for a caller whose group map may be stale.
+     *
+     * @throws RefusedCall with GONE if this group does not serve the bucket now
+     */
+    public <T> T useIfServed(ContainerRef ref, Function<ContainerFile, T> query) throws ObjectStoreException,
+            RefusedCall {
+        // Opening a file that belongs elsewhere would quarantine it.
+        Optional<T> answer = files().containers().exists(ref)
+                || files().index().fileState(ref) == WorkIndex.FileState.MADE
+                        ? withFile(ref,
+                                file -> file.handoff().isServing()
+                                        ? Optional.of(query.apply(file))
+                                        : Optional.<T>empty())
+                        : Optional.empty();
+        return answer.orElseThrow(() -> new RefusedCall(RefusedCall.GONE, "the bucket is moving to another group"));
+    }
+
+    /** Runs a query on a container's open file. */
+    public <T> T withFile(ContainerRef ref, Function<ContainerFile, T> query) throws ObjectStoreException {
+        try {
+            return files().containers().withOpenFile(ref, query);
+        } catch (DamagedFileException e) {
+            throw missingFileError(ref, e);
+        } catch (VolumeFailedException | FormatTooNewException e) {
+            throw new ObjectStoreException.Unavailable(String.valueOf(e.getMessage()), RETRY_AFTER, e);
+        }
+    }
+
+    /** A file that is listed and cannot be read is damaged; one of no listed container has been removed. */
+    private ObjectStoreException missingFileError(ContainerRef ref, DamagedFileException e) {
+        if (namespace().byRef(ref).isEmpty()
+                || files().index().fileState(ref) == WorkIndex.FileState.DROPPED) {
+            return new ObjectStoreException.Unavailable("bucket " + ref + " is no longer there",
+                    RETRY_AFTER, e);
+        }
+        repairs.onDamagedRead(ref);
+        String name = namespace().byRef(ref)
+                .map(entry -> entry.name().value()).orElse("");
+        return new ObjectStoreException.Damaged(
+                "bucket " + name + ": " + files().containers().clientMessage(ref, e),
+                e);
     }
 
     /** Returns why the group rejects writes, or empty if it accepts them. */

@@ -27,7 +27,6 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.HexId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.Command;
-import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.Directory;
 import io.spillway.cluster.directory.Directory.OperationId;
@@ -45,7 +44,6 @@ import io.spillway.cluster.directory.engine.replica.ReadBarrier;
 import io.spillway.cluster.directory.group.WorkQueries;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.directory.sqlite.Database;
-import io.spillway.cluster.directory.topology.BucketHome;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.link.RefusedCall;
 
@@ -167,32 +165,20 @@ public final class DirectoryRouter {
         return root.replica().filter(replica -> !replica.files().namespace().groups().map().exists());
     }
 
-    /** The replica on this node that takes a group's requests. */
-    Optional<DirectoryGroup> localReplica(int group) {
-        return group == GroupMap.ROOT_GROUP ? root.replica() : hosted.replica(group).filter(DirectoryGroup::leads);
-    }
-
     /** Proposes one of the appliance's own commands, and waits until its effect is visible on this node. */
     public Outcome propose(Command command) {
-        Outcome outcome = propose(newOperation(), Origin.APPLIANCE, command, Directory.PROPOSAL_TIMEOUT);
-        if (!root.leads() && root.replica().isPresent() && bucketHomeOf(command).group() == GroupMap.ROOT_GROUP) {
+        Outcome outcome = new RoutedProposal(hosted, newOperation(), Origin.APPLIANCE, command, OptionalLong.empty())
+                .send(Directory.PROPOSAL_TIMEOUT);
+        if (!root.leads() && root.replica().isPresent() && root.bucketHomeOf(command).group() == GroupMap.ROOT_GROUP) {
             boolean _ = root.catchUp();
         }
         return outcome;
     }
 
-    public Outcome propose(OperationId id, Origin origin, Command command, Duration timeout) {
-        return new RoutedProposal(this, id, origin, command, OptionalLong.empty()).send(timeout);
-    }
-
     /** Proposes what only the root's leader of this term may decide. */
     public Outcome proposeHere(long term, Command command) {
-        return new RoutedProposal(this, newOperation(), Origin.APPLIANCE, command, OptionalLong.of(term))
+        return new RoutedProposal(hosted, newOperation(), Origin.APPLIANCE, command, OptionalLong.of(term))
                 .send(Directory.PROPOSAL_TIMEOUT);
-    }
-
-    BucketHome bucketHomeOf(Command command) {
-        return command instanceof ContainerCommand change ? root.bucketHomeOf(change.container()) : BucketHome.ROOT;
     }
 
     /**
@@ -290,7 +276,7 @@ public final class DirectoryRouter {
 
     /** Returns the bucket's change mark, or nothing if this node has no replica of it. */
     public Optional<Long> changeMark(ContainerRef bucket) {
-        return soleGroup().or(() -> localReplica(root.bucketHomeOf(bucket).group()))
+        return soleGroup().or(() -> hosted.localReplica(root.bucketHomeOf(bucket).group()))
                 .map(group -> group.applier().marks().of(bucket));
     }
 
@@ -298,18 +284,18 @@ public final class DirectoryRouter {
             throws ObjectStoreException {
         Optional<DirectoryGroup> only = soleGroup();
         if (only.isPresent()) {
-            return only.get().buckets().withFile(bucket, here);
+            return only.get().withFile(bucket, here);
         }
         long deadline = System.nanoTime() + RemoteGroup.DOWN_AFTER.toNanos();
         while (true) {
             int group = root.bucketHomeOf(bucket).group();
             IOException failure;
             try {
-                Optional<DirectoryGroup> local = localReplica(group);
+                Optional<DirectoryGroup> local = hosted.localReplica(group);
                 if (local.isPresent() && group != GroupMap.ROOT_GROUP) {
                     local.get().confirmLeadership();
                 }
-                return local.isPresent() ? local.get().buckets().useIfServed(bucket, here) : there.from(group);
+                return local.isPresent() ? local.get().useIfServed(bucket, here) : there.from(group);
             } catch (IOException e) {
                 failure = e;
             } catch (UncheckedIOException e) {

@@ -88,7 +88,7 @@ public final class MergedWork implements WorkQueries {
 
     private <T> Optional<T> queryGroup(int group, Function<WorkQueries, T> query) {
         try {
-            return Optional.of(query.apply(router.localReplica(group).<WorkQueries>map(local -> local.files().index())
+            return Optional.of(query.apply(router.hosted().localReplica(group).<WorkQueries>map(local -> local.files().index())
                     .orElseGet(() -> RemoteCalls.createProxy(WorkQueries.class,
                             request -> router.root().remoteGroup(group).call(DirectoryProtocol.WORK_PATH, request,
                                     RemoteGroup.TIMEOUT)))));

@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine.routing;
 
+import io.spillway.cluster.directory.engine.hosting.HostedGroups;
 import io.spillway.cluster.directory.engine.protocol.RemoteGroup;
 import io.spillway.cluster.directory.engine.hosting.RootView;
 import io.spillway.cluster.directory.engine.protocol.Retries;
@@ -25,7 +26,7 @@ import io.spillway.cluster.directory.topology.GroupMap;
  * with the bucket's file.
  */
 public final class RoutedProposal {
-    private final DirectoryRouter router;
+    private final HostedGroups hosted;
     private final RootView root;
     private final OperationId id;
     private final Origin origin;
@@ -35,20 +36,20 @@ public final class RoutedProposal {
     private boolean inDoubt;
 
     /** @param rootTerm in which this node must lead the root */
-    public RoutedProposal(DirectoryRouter router, OperationId id, Origin origin, Command command,
+    public RoutedProposal(HostedGroups hosted, OperationId id, Origin origin, Command command,
             OptionalLong rootTerm) {
-        this.router = router;
-        this.root = router.root();
+        this.hosted = hosted;
+        this.root = hosted.root();
         this.id = id;
         this.origin = origin;
         this.command = command;
         this.rootTerm = rootTerm;
     }
 
-    Outcome send(Duration timeout) {
+    public Outcome send(Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
         do {
-            BucketHome home = router.bucketHomeOf(command);
+            BucketHome home = root.bucketHomeOf(command);
             Outcome outcome = sendTo(home.group(), deadline);
             if (!(outcome instanceof Outcome.Refused(Refusal refusal) && isMisrouted(refusal, home))) {
                 return outcome;
@@ -61,7 +62,7 @@ public final class RoutedProposal {
     private boolean isMisrouted(Refusal refusal, BucketHome tried) {
         boolean moved = refusal instanceof Refusal.Moved;
         return (moved || refusal instanceof Refusal.NoSuchContainer && root.map().exists())
-                && (!root.catchUp() || moved || !router.bucketHomeOf(command).equals(tried));
+                && (!root.catchUp() || moved || !root.bucketHomeOf(command).equals(tried));
     }
 
     public Outcome sendTo(int group, long deadline) {
@@ -88,7 +89,7 @@ public final class RoutedProposal {
             return new Outcome.Refused(new Refusal.Busy("another node is the leader now"));
         }
         Duration slice = root.map().exists() && left.compareTo(RemoteGroup.TIMEOUT) > 0 ? RemoteGroup.TIMEOUT : left;
-        Optional<DirectoryGroup> local = router.localReplica(group);
+        Optional<DirectoryGroup> local = hosted.localReplica(group);
         if (local.isPresent()) {
             return local.get().proposals().propose(id, origin, command, slice,
                     group == GroupMap.ROOT_GROUP ? rootTerm : OptionalLong.empty());
@@ -103,8 +104,8 @@ public final class RoutedProposal {
     /** Sends the operation once to a route of the group's leader. */
     public Outcome forward(int group, String route, Duration timeout) {
         byte[] operation = CommandCodec
-                .encode(root.time().newTimestampedOperation(id, origin, command).withLevel(router.level()));
-        int limit = router.settings().log().maxEntryBytes();
+                .encode(root.time().newTimestampedOperation(id, origin, command).withLevel(root.namespace().level()));
+        int limit = hosted.settings().log().maxEntryBytes();
         if (operation.length > limit) {
             return new Outcome.Refused(new Refusal.TooLarge(operation.length, limit));
         }

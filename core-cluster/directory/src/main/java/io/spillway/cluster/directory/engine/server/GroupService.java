@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine.server;
 
+import io.spillway.cluster.directory.topology.GroupSurvey;
 import io.spillway.cluster.directory.engine.protocol.LeaderCalls;
 import io.spillway.cluster.directory.engine.hosting.RootView;
 import io.spillway.cluster.directory.engine.apply.RootFeed;
@@ -117,7 +118,7 @@ public final class GroupService implements NodeCall.Service, NodeCalls {
     private static <T> T withBucketFile(DirectoryGroup group, ContainerRef bucket, Function<ContainerFile, T> query)
             throws RefusedCall {
         try {
-            return group.buckets().useIfServed(bucket, query);
+            return group.useIfServed(bucket, query);
         } catch (ObjectStoreException e) {
             throw new RefusedCall(
                     e instanceof ObjectStoreException.Damaged ? DirectoryProtocol.DAMAGED_STATUS : RefusedCall.INTERNAL_ERROR,
@@ -129,10 +130,20 @@ public final class GroupService implements NodeCall.Service, NodeCalls {
     public Report replicas() {
         // A replica on a failed disk counts as missing, so that it is replaced.
         return new Report(hosted.all().values().stream().filter(replica -> replica.log().acceptsProposals())
-                .map(replica -> replica.status(groups.mayLead())).toList(), hosted.absentMembers(), hosted.damages(),
+                .map(replica -> statusOf(replica, groups.mayLead())).toList(), hosted.absentMembers(), hosted.damages(),
                 hosted.writeBlocker()
                         .map(stop -> new ContainerFiles.Damage(
                                 "on " + root.others().self().address() + ", " + stop.message(), stop.since(), 1)));
+    }
+
+    /** @param fit whether the node can do a leader's work */
+    private static GroupSurvey.Status statusOf(DirectoryGroup group, boolean fit) {
+        boolean leads = group.leads();
+        List<GroupMap.Replica> members = group.members().stream().map(GroupMember::toReplica).toList();
+        return new GroupSurvey.Status(group.name(), group.term(), group.appliedIndex(), leads,
+                fit && !group.catchUp().isCopying() && group.applier().firstSkippedIndex() == Long.MAX_VALUE
+                        && group.log().acceptsProposals(),
+                leads && group.log().hasStableMembers() ? members : List.of());
     }
 
     @Override
