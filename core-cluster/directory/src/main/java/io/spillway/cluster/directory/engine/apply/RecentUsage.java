@@ -17,7 +17,7 @@ public final class RecentUsage {
 
     private final Map<ContainerRef, ContainerReads.Counted> buckets = new LinkedHashMap<>();
 
-    public synchronized void recordApplied(ContainerRef bucket, ContainerFile.Applied result) {
+    synchronized void recordApplied(ContainerRef bucket, ContainerFile.Applied result) {
         if (result.work().uncounted() && (buckets.size() < MAX_BUCKETS || buckets.containsKey(bucket))) {
             buckets.put(bucket, result.usage());
         } else {
@@ -25,7 +25,7 @@ public final class RecentUsage {
         }
     }
 
-    public synchronized void remove(ContainerRef bucket) {
+    synchronized void remove(ContainerRef bucket) {
         buckets.remove(bucket);
     }
 

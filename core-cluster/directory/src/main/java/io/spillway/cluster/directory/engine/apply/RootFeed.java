@@ -37,12 +37,12 @@ public final class RootFeed {
     public record Update(String leader, long term, int generation, long applied, long time, long passed,
             Optional<List<Entry>> entries) {}
 
-    public RootFeed(long retainedAfterIndex) {
+    RootFeed(long retainedAfterIndex) {
         this.retainedAfterIndex = retainedAfterIndex;
     }
 
     /** @param wanted false while no node has a cache */
-    public synchronized void add(Entry entry, boolean wanted) {
+    synchronized void add(Entry entry, boolean wanted) {
         if (entry.position.index() > retainedAfterIndex && entries.putIfAbsent(entry.position.index(), entry) == null) {
             bytes += entry.size();
             while (bytes > (wanted ? MAX_RETAINED_BYTES : 0)) {

@@ -37,7 +37,6 @@ import org.slf4j.LoggerFactory;
  * keeps the log since the base. Otherwise it takes a new base, and fetches only the files that have changed.
  */
 public final class DirectoryCopy {
-
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryCopy.class);
     private static final Duration REPORT_EVERY = Duration.ofSeconds(30);
 

@@ -37,7 +37,6 @@ import io.spillway.cluster.directory.sqlite.Database;
  * </pre>
  */
 public final class FileTransfer {
-
     private static final int KEEPALIVE_CODE = 0;
     private static final int UNCHANGED_CODE = 1;
     private static final int FAILED_CODE = 2;

@@ -65,7 +65,7 @@ public final class RootView implements DirectoryGroup.Root, AutoCloseable {
 
     private record Cached(RootCache cache) implements Source {}
 
-    public RootView(GroupFolders folders, Optional<OtherMembers> others, Clock clock, LongSupplier monotonicClock)
+    RootView(GroupFolders folders, Optional<OtherMembers> others, Clock clock, LongSupplier monotonicClock)
             throws IOException {
         this.folders = folders;
         this.others = others;
@@ -83,7 +83,7 @@ public final class RootView implements DirectoryGroup.Root, AutoCloseable {
         return source instanceof Member(DirectoryGroup replica) ? Optional.of(replica) : Optional.empty();
     }
 
-    public void useReplica(DirectoryGroup replica) {
+    void useReplica(DirectoryGroup replica) {
         confirmedAt = System.nanoTime();
         replaceSource(new Member(replica));
     }
@@ -109,7 +109,7 @@ public final class RootView implements DirectoryGroup.Root, AutoCloseable {
     }
 
     /** Waits at startup until a node without a root replica has fetched its cache. */
-    public void awaitCache() throws IOException {
+    void awaitCache() throws IOException {
         long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
         for (int attempt = 0; !useCache(); attempt++) {
             if (attempt % 10 == 0) {
@@ -126,7 +126,7 @@ public final class RootView implements DirectoryGroup.Root, AutoCloseable {
     }
 
     /** Renews the lease, and changes between replica and cache when this node has joined or left the root. */
-    public void refresh(Optional<DirectoryGroup> hosted) throws IOException {
+    void refresh(Optional<DirectoryGroup> hosted) throws IOException {
         GroupMap map = map();
         List<NodeAddress> addresses = map.nodes().stream().map(node -> NodeAddress.parse(node.address())).toList();
         if (map.exists() && !addresses.equals(seedAddresses)) {
@@ -154,7 +154,7 @@ public final class RootView implements DirectoryGroup.Root, AutoCloseable {
         return others.orElseThrow(() -> new IllegalStateException("this node is alone"));
     }
 
-    public void setOtherMembers(OtherMembers node) {
+    void setOtherMembers(OtherMembers node) {
         others = Optional.of(node);
     }
 

@@ -15,7 +15,7 @@ import io.spillway.cluster.directory.topology.BucketHome;
 import io.spillway.cluster.directory.topology.BucketLoad;
 
 /** Gives each new bucket to the group with the least load. */
-public final class BucketPlacement {
+final class BucketPlacement {
     /** Counting reads a row for each bucket, so a burst of new ones adds to the last count. */
     private static final Duration RECOUNT_INTERVAL = Duration.ofSeconds(10);
 
@@ -24,13 +24,13 @@ public final class BucketPlacement {
     private Map<Integer, Long> loadByGroup = Map.of();
     private long countedAt;
 
-    public BucketPlacement(Groups groups, RootView root) {
+    BucketPlacement(Groups groups, RootView root) {
         this.groups = groups;
         this.root = root;
     }
 
     /** Returns the command that assigns the bucket to a group, or empty if it has a group or stays in the root. */
-    public Optional<NamespaceCommand> place(ContainerRef bucket) {
+    Optional<NamespaceCommand> place(ContainerRef bucket) {
         if (!root.bucketHomeOf(bucket).equals(BucketHome.ROOT)
                 || root.replica().filter(replica -> !replica.files().containers().exists(bucket)).isEmpty()) {
             return Optional.empty();

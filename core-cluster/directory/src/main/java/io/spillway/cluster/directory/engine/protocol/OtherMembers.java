@@ -51,7 +51,7 @@ public final class OtherMembers implements AutoCloseable {
     }
 
     /** Returns the client with which a non-member calls a group. One of its members may run on this node. */
-    public OtherMembers asNonMember(int id) {
+    OtherMembers asNonMember(int id) {
         return new OtherMembers(self, id, false, clients);
     }
 

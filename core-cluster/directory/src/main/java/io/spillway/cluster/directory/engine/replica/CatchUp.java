@@ -42,7 +42,7 @@ public final class CatchUp {
     /** The members through which this node joined; it may know no others yet. */
     private volatile List<NodeAddress> seedMembers = List.of();
 
-    public CatchUp(DirectoryGroup group) {
+    CatchUp(DirectoryGroup group) {
         this.group = group;
     }
 
@@ -50,7 +50,7 @@ public final class CatchUp {
         return copying.get();
     }
 
-    public long fileGeneration() {
+    long fileGeneration() {
         return fileGeneration;
     }
 

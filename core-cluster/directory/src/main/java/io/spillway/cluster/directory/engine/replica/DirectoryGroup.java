@@ -237,7 +237,7 @@ public final class DirectoryGroup implements AutoCloseable {
     }
 
     /** False while the first start replays the log. */
-    public boolean isStarted() {
+    boolean isStarted() {
         return running != null;
     }
 
@@ -338,7 +338,7 @@ public final class DirectoryGroup implements AutoCloseable {
         stop(/* flush= */ false);
     }
 
-    public synchronized void resume() throws IOException {
+    synchronized void resume() throws IOException {
         running = start();
         if (closed.get()) {
             suspend();

@@ -48,7 +48,7 @@ public final class FileRepairs implements GroupApplier.DamageHandler {
     private final Set<ContainerRef> badRows = ConcurrentHashMap.newKeySet();
     private long lastHandOverAt = System.nanoTime() - 2 * MIN_HANDOVER_INTERVAL_NANOS;
 
-    public FileRepairs(DirectoryGroup group) {
+    FileRepairs(DirectoryGroup group) {
         this.group = group;
     }
 
@@ -67,7 +67,7 @@ public final class FileRepairs implements GroupApplier.DamageHandler {
      * Starts a repair after a read found damage, since no write may ever trigger one. All members may lack the file, so
      * attempts are limited and leadership is rarely transferred.
      */
-    public void onDamagedRead(ContainerRef ref) {
+    void onDamagedRead(ContainerRef ref) {
         if (group.others().isEmpty() || underRepair.contains(ref) || !foundByReads.add(ref)) {
             return;
         }
@@ -176,7 +176,7 @@ public final class FileRepairs implements GroupApplier.DamageHandler {
                 .putLong(own == FileAvailability.SAME_GAP ? gap.orElseThrow() : 0).array();
     }
 
-    public boolean isLostEverywhere(ContainerRef ref, boolean force) {
+    boolean isLostEverywhere(ContainerRef ref, boolean force) {
         ContainerFiles files = group.files().containers();
         if (files.isAbandoned(ref) || group.files().index().fileState(ref) != WorkIndex.FileState.MADE
                 || files.isIntact(ref)) {

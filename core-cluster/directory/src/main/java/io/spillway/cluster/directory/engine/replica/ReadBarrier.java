@@ -18,7 +18,6 @@ import io.spillway.cluster.link.RefusedCall;
  * applied already. Ratis' own ReadIndex also costs a heartbeat. The caller uses that whenever this path proves nothing.
  */
 public final class ReadBarrier {
-
     private final CoalescedRead<Optional<ReadIndex>> leaderIndex;
 
     /** Selects the state that must be current before the caller reads. */

@@ -31,8 +31,7 @@ import io.spillway.cluster.link.NodeCall;
 import io.spillway.cluster.link.RefusedCall;
 
 /** Handles directory calls from other members. Any member serves copies; only the leader serves the rest. */
-public final class DirectoryService implements NodeCall.Service {
-
+final class DirectoryService implements NodeCall.Service {
     /** Larger than any encoded operation. */
     private static final int MAX_REQUEST_BYTES = 4 << 20;
 
@@ -40,7 +39,7 @@ public final class DirectoryService implements NodeCall.Service {
     private final ContainerCreation containers;
     private final Groups groups;
 
-    public DirectoryService(DirectoryGroup group, ContainerCreation containers, Groups groups) {
+    DirectoryService(DirectoryGroup group, ContainerCreation containers, Groups groups) {
         this.groups = groups;
         this.group = group;
         this.containers = containers;
