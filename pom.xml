@@ -20,12 +20,14 @@
     <module>core-cluster</module>
     <module>policies</module>
     <module>connectors</module>
+    <module>tiering-engine/packs</module>
     <module>tiering-engine/engine</module>
     <module>replication</module>
     <module>tiering-engine/service</module>
     <module>tiering-engine/shares</module>
     <module>appliance/cli</module>
     <module>appliance/statistics</module>
+    <module>appliance/node</module>
     <module>dashboard</module>
     <module>appliance</module>
     <module>appliance/demo</module>
@@ -147,6 +149,9 @@
       <dependency><groupId>io.spillway</groupId><artifactId>raft-log</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>container-file</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>container-file</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>io.spillway</groupId><artifactId>node</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.spillway</groupId><artifactId>tiering-packs</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.spillway</groupId><artifactId>tiering-packs</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>directory</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>chunks</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>keys</artifactId><version>${project.version}</version></dependency>

@@ -24,6 +24,7 @@
     <dependency><groupId>io.spillway</groupId><artifactId>directory</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>keys</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>link</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>node</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>statistics</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>line</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>admin-api</artifactId></dependency>

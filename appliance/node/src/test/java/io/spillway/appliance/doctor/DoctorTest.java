@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class DoctorTest {
-    private static final Path TLS = Path.of("..", "connectors", "s3-gateway", "src", "test", "resources", "tls");
+    private static final Path TLS = Path.of("..", "..", "connectors", "s3-gateway", "src", "test", "resources", "tls");
 
     @TempDir
     private Path folder;

@@ -12,13 +12,11 @@ import io.spillway.admin.ProtectionAnswer.State;
 import io.spillway.admin.StatusAnswer;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import jakarta.inject.Singleton;
 
 /**
  * The report on all buckets, for callers that ask often and must not wait: the status and the metrics. A survey reads
  * every protected bucket, so it runs on a thread of its own, and is reused for twenty times as long as it took.
  */
-@Singleton
 public final class ProtectionSurvey {
     private static final int REUSE_FACTOR = 20;
     private static final Duration MAX_REUSE = Duration.ofMinutes(1);
@@ -46,7 +44,7 @@ public final class ProtectionSurvey {
         }
     }
 
-    ProtectionSurvey(ProtectionReport report, Clock clock) {
+    public ProtectionSurvey(ProtectionReport report, Clock clock) {
         this.report = report;
         this.clock = clock;
     }

@@ -404,7 +404,7 @@ class ConfigurationTest {
 
     @Test
     void theInstallerKnowsEveryRemovedKey() throws IOException {
-        List<String> script = Files.readAllLines(Path.of("src/package/check-format.sh"));
+        List<String> script = Files.readAllLines(Path.of("../src/package/check-format.sh"));
 
         Settings.REMOVED_KEYS.forEach((key, remedy) -> assertThat(script).contains(key + " " + remedy));
     }

@@ -39,10 +39,8 @@ import io.spillway.tier.protect.ProtectionAlarms;
 import io.spillway.tier.protect.Wave;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.recall.Recalls;
-import jakarta.inject.Singleton;
 
 /** Tells for each bucket what the loss of this site would cost, for the routes, the status and the metrics.  */
-@Singleton
 public final class ProtectionReport {
     private static final ProtectionAnswer.Amount NONE = new ProtectionAnswer.Amount(0, 0);
     /** This is shorter than the timeout of a request that another node forwards. */
@@ -57,7 +55,7 @@ public final class ProtectionReport {
     private final Clock clock;
     private final boolean isReadOnlyView;
 
-    ProtectionReport(TieringEngine engine, PolicyRegistry policies, Recalls recalls, Clock clock,
+    public ProtectionReport(TieringEngine engine, PolicyRegistry policies, Recalls recalls, Clock clock,
             Optional<DataDirectory> directory, AccountKeys keys, Optional<SitePairs> sitePairs) {
         this.sitePairs = sitePairs;
         this.assessor = new ProtectionAssessor(engine.readability().packs().targets(), policies, keys);

@@ -34,10 +34,8 @@ import io.spillway.cluster.api.verdict.Result;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.evidence.KeptVersions;
-import jakarta.inject.Singleton;
 
 /** Samples the recovery points, and reports on them together with the recovery tests. */
-@Singleton
 public final class RecoveryReport {
     private final TieringEngine engine;
     private final ProtectionReport protection;
@@ -47,7 +45,7 @@ public final class RecoveryReport {
     private final ClusterId cluster;
     private final Clock clock;
 
-    RecoveryReport(TieringEngine engine, ProtectionReport protection, ProtectionSurvey survey, RecoveryTestJobs tests,
+    public RecoveryReport(TieringEngine engine, ProtectionReport protection, ProtectionSurvey survey, RecoveryTestJobs tests,
             NodeIdentity identity, Clock clock) {
         this.engine = engine;
         this.protection = protection;
