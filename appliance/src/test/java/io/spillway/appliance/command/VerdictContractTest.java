@@ -346,6 +346,6 @@ class VerdictContractTest {
                         case COMPLETE, ESSENTIAL -> "";
                     }).collect(Collectors.joining("; "))));
         }
-        new GeneratedDocument("verdicts.md", getClass()).checkTable("claims", table.toString());
+        new GeneratedDocument("../internals/claims.md", getClass()).checkTable("claims", table.toString());
     }
 }

@@ -21,7 +21,7 @@ class StateDocumentTest {
 
     @Test
     void theLayoutsAreThoseOfTheCatalogue() throws IOException {
-        new GeneratedDocument("state.md", getClass()).checkTable("table of layouts",
+        new GeneratedDocument("../internals/formats/state-rows.md", getClass()).checkTable("table of layouts",
                 "| Row | Notation | Fields |\n|---|---|---|\n" + Stream.of(StateKind.values())
                         .flatMap(kind -> kind.layouts().stream()).map(StateDocumentTest::layoutRow)
                         .collect(Collectors.joining()));
