@@ -24,6 +24,8 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId><type>test-jar</type></dependency>
+    <!-- A test checks that the largest commands fit an entry of the log. -->
+    <dependency><groupId>io.spillway</groupId><artifactId>raft-log</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -103,8 +103,12 @@ class ReaderTest(unittest.TestCase):
         self.assert_extracts(0, "plain", "plain", *KEYS)
         self.assert_extracts(0, "encrypted", self.download("encrypted"), *KEYS)
 
+    @unittest.skipUnless((SAMPLE / "share").exists(), "that release frees no share")
+    def test_freed_files(self) -> None:
+        self.assert_extracts(0, "freed", "encrypted", *KEYS)
+
     def test_recorded_releases(self) -> None:
-        for level in (23, 24, 25):
+        for level in (23, 24, 25, 26):
             fixture, folder = TOP / f"localstack-tests/releases/format-{level}", self.scratch()
             subprocess.run(["tar", "-xzf", fixture / "stored.tar.gz", "-C", folder, "--exclude=./data"], check=True)
             for bucket in ("plain", "encrypted"):

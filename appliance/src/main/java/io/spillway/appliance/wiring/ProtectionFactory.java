@@ -1,19 +1,19 @@
 package io.spillway.appliance.wiring;
 
-import io.spillway.tier.engine.TieringEngine;
-import io.spillway.replication.SitePairs;
-import io.spillway.appliance.recovery.RecoveryTestJobs;
-import io.spillway.appliance.recovery.RecoveryReport;
-import io.spillway.appliance.protect.ProtectionSurvey;
-import io.spillway.appliance.protect.ProtectionReport;
-import io.spillway.tiering.policy.PolicyRegistry;
-import io.spillway.cluster.datadirectory.NodeIdentity;
-import io.spillway.cluster.datadirectory.DataDirectory;
-import io.spillway.keys.AccountKeys;
 import java.time.Clock;
 import java.util.Optional;
 
 import io.micronaut.context.annotation.Factory;
+import io.spillway.appliance.protect.ProtectionReport;
+import io.spillway.appliance.protect.ProtectionSurvey;
+import io.spillway.appliance.recovery.RecoveryReport;
+import io.spillway.appliance.recovery.RecoveryTestJobs;
+import io.spillway.cluster.datadirectory.DataDirectory;
+import io.spillway.cluster.datadirectory.NodeIdentity;
+import io.spillway.keys.AccountKeys;
+import io.spillway.replication.SitePairs;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.recall.Recalls;
 import jakarta.inject.Singleton;
 

@@ -1,6 +1,5 @@
 package io.spillway.appliance.architecture;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -15,6 +14,7 @@ import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.spillway.admin.AdminClient;
 import io.spillway.appliance.node.NodeRestore;
 import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.directory.engine.RootQueries;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;

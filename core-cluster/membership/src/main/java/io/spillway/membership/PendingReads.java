@@ -36,7 +36,7 @@ public final class PendingReads {
      */
     public void flushAllNodes() {
         flushLocal();
-        if (!membership.isTogether() ) {
+        if (!membership.isTogether()) {
             return;
         }
         NodeRoutes routes = membership.routes();

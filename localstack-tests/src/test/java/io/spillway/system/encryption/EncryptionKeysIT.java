@@ -1,5 +1,6 @@
 package io.spillway.system.encryption;
 
+import io.spillway.system.release.Release;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -58,7 +58,8 @@ final class SampleTargets implements AutoCloseable {
         s3 = client(endpoint, folder.resolve("data"));
     }
 
-    void write(int swiftPort, URI cloud, Path cloudData) throws Exception {
+    /** @param freesShare whether the release can free a share */
+    void write(int swiftPort, URI cloud, Path cloudData, boolean freesShare) throws Exception {
         addFolderTarget("plain", "off");
         addFolderTarget("mirror", "off");
         writeBeforeRecoveryKey();
@@ -95,8 +96,28 @@ final class SampleTargets implements AutoCloseable {
             run("backup", "create", "--to", "encrypted");
         }
         writeNativeLayout(cloud, cloudData);
+        if (freesShare) {
+            writeFreedShare();
+        }
         // This comes last, so that a scheduled backup of the settings cannot list a bucket that has no backup there.
         run("backup", "create", "--to", "plain");
+    }
+
+    /** Frees a share, so that the target has the only copies of its files, and their rows have ledger entries. */
+    private void writeFreedShare() throws Exception {
+        Path share = Files.createDirectory(folder.resolve("share"));
+        Files.write(share.resolve("readings.csv"), content("freed", "readings.csv", 20_000));
+        Path policy = Files.writeString(folder.resolve("offload.yaml"), """
+                apiVersion: spillway/v1
+                policy: offload
+                applies: { account: default, containers: [freed] }
+                rules: [{ name: all, when: object.size > 0, then: { tier: encrypted } }]
+                """);
+        run("bucket", "offload", share, "freed", "--policy", policy, "--yes", "--wait");
+        run("bucket", "free-source", share, "freed", "--grace", "0s", "--idle", "0s", "--accept", "hidden-attributes",
+                "--yes", "--wait");
+        assertThat(share.resolve("readings.csv")).doesNotExist();
+        run("backup", "create", "--to", "encrypted");
     }
 
     private void writeBeforeRecoveryKey() throws Exception {

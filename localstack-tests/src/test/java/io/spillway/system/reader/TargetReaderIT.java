@@ -26,7 +26,7 @@ class TargetReaderIT {
     @Test
     void readsWhatThisBuildWrote() throws Exception {
         writeAndRead(launch -> EmbeddedAppliance.start(launch.with("tier.busy-rate-limit=1GiB")),
-                CommandProcess::within);
+                CommandProcess::within, /* freesShare= */ true);
     }
 
     @Test
@@ -34,21 +34,21 @@ class TargetReaderIT {
     void readsWhatFormat25Wrote() throws Exception {
         Path jars = Release.FORMAT_25.lib();
         writeAndRead(launch -> ApplianceProcess.start(launch.with("tier.beside-clients=1GiB").of(jars)),
-                words -> CommandProcess.ofRelease(jars, words));
+                words -> CommandProcess.ofRelease(jars, words), /* freesShare= */ false);
     }
 
     private interface Starter {
         RunningAppliance start(Launch launch) throws Exception;
     }
 
-    private void writeAndRead(Starter starter, SampleTargets.Commands commands) throws Exception {
+    private void writeAndRead(Starter starter, SampleTargets.Commands commands, boolean freesShare) throws Exception {
         int swiftPort = FreePorts.reserve();
         Launch launch = Launch.on(folder.resolve("data")).with("s3.sse-c-over-http=true", "metachunk.size=1MiB",
                 "tier.release-grace=0s", "tier.interval=200ms", "swift.address=127.0.0.1:" + swiftPort);
         Path cloudData = folder.resolve("cloud");
         try (var cloud = EmbeddedAppliance.start(Launch.on(cloudData))) {
             try (var node = starter.start(launch); var sample = new SampleTargets(folder, node.s3(), commands)) {
-                sample.write(swiftPort, cloud.s3(), cloudData);
+                sample.write(swiftPort, cloud.s3(), cloudData, freesShare);
             }
             SampleTargets.download(folder, cloud.s3(), cloudData);
         }

@@ -33,7 +33,6 @@ public record AccessPolicy(List<Statement> statements, List<String> faults) {
         }
     }
 
-
     /** The statements that apply, whether they allow or deny. A query that takes too much work gets a Deny. */
     public List<Statement> matching(AccessQuery query) {
         try {

@@ -73,7 +73,6 @@ final class Vocabulary {
         return Arrays.stream(text.toLowerCase(Locale.ROOT).split("\\s+")).map(prefix::concat);
     }
 
-
     static Stream<String> s3Actions() {
         return ACTIONS.stream();
     }

@@ -210,8 +210,6 @@ class AccessPolicyTest {
         }
     }
 
-    
-
     @Test
     void aDenyOfAMisspeltProviderIsRefusedAndCoversTheTrustedOne() throws Exception {
         String provider = "arn:aws:iam::a:oidc-provider/id.example";

@@ -5,3 +5,4 @@
 @NullMarked
 package io.spillway.replication.settings;
 
+import org.jspecify.annotations.NullMarked;

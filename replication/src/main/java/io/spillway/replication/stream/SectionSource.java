@@ -121,7 +121,8 @@ final class SectionSource {
     void requireApplicable(Section section) throws IOException {
         if (!canApply(section)) {
             throw new IOException("the bucket has objects or settings of format level "
-                    + section.requiredFeature().orElseThrow().level().number() + ", and the other site has level " + peerLevel.number()
+                    + section.requiredFeature().orElseThrow().level().number() + ", and the other site has level "
+                    + peerLevel.number()
                     + "; upgrade that site, then run there: spillway cluster upgrade finish");
         }
     }

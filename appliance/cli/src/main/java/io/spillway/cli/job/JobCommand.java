@@ -48,9 +48,9 @@ public final class JobCommand extends ConsoleCommand {
             "  spillway job list", "  spillway job list --kind import"})
     int list(
             @Option(names = "--kind", paramLabel = "KIND",
-                    description = "Only audit, backup, batch, cleanup, evacuation, export, free-source, import, move,"
-                            + " offload, policy, put-back, recall, refetch, rollback, salvage, survey or"
-                            + " upkeep.") Optional<String> kind,
+                    description = "Only audit, backup, batch, catch-up, cleanup, evacuation, export, free-source, import,"
+                            + " move, offload, policy, put-back, recall, recovery-test, refetch, restore, rollback, salvage,"
+                            + " survey or upkeep.") Optional<String> kind,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, JobCalls.list(kind.map(one -> Map.of("kind", one)).orElse(Map.of())),
                 JobReport::list);

@@ -45,7 +45,8 @@ public final class RecoveryReport {
     private final ClusterId cluster;
     private final Clock clock;
 
-    public RecoveryReport(TieringEngine engine, ProtectionReport protection, ProtectionSurvey survey, RecoveryTestJobs tests,
+    public RecoveryReport(TieringEngine engine, ProtectionReport protection, ProtectionSurvey survey,
+            RecoveryTestJobs tests,
             NodeIdentity identity, Clock clock) {
         this.engine = engine;
         this.protection = protection;

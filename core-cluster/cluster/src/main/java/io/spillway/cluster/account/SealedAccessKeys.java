@@ -284,7 +284,6 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
                 .sorted(Comparator.comparing(key -> key.entry().id())).toList();
     }
 
-
     /** Returns this site's root key, unless it was deleted. */
     public Optional<AccessKey> findRoot() {
         return findStored(rootKeyId);

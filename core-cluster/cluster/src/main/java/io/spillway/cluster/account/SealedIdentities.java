@@ -159,10 +159,6 @@ public final class SealedIdentities implements SecretStore {
         }
     }
 
-
-
-
-
     private void update(AccountName account, UnaryOperator<Map<String, String>> changes) throws IOException {
         try {
             for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {

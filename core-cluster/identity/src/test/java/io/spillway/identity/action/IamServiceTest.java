@@ -1,7 +1,5 @@
 package io.spillway.identity.action;
 
-import java.util.stream.Collectors;
-import io.spillway.cluster.api.access.Authorship;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -12,9 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.account.SealedIdentities;
+import io.spillway.cluster.api.access.Authorship;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.IamApi;
 import io.spillway.cluster.api.account.IamException;

@@ -59,7 +59,6 @@ public record BucketAccess(Optional<AccessPolicy> policy, Optional<Ownership> ow
         return AccessPolicy.parse("the bucket policy", policy, AccessPolicy.Kind.BUCKET);
     }
 
-
     private static AccessPolicy parseStoredPolicy(String policy) {
         try {
             return parse(policy);

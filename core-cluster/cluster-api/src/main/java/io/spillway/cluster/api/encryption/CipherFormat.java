@@ -2,16 +2,15 @@ package io.spillway.cluster.api.encryption;
 
 import java.util.Arrays;
 
-
 /**
  * How a body is encrypted: an object that was written as one stream, or a part. See
  * docs/internals/formats/server-side-encryption.md.
  */
 public enum CipherFormat {
     /** AES-CTR keeps the length, and authenticates nothing. No new object or upload gets this format. */
-    CTR("1",  DataKey.BYTES, 0),
+    CTR("1", DataKey.BYTES, 0),
     /** AES-GCM appends an authentication tag to each block. */
-    GCM("2",  2 * DataKey.BYTES, 16);
+    GCM("2", 2 * DataKey.BYTES, 16);
 
     /**
      * The plaintext bytes of a block, as in encrypted targets. Larger blocks would delay the JIT compiler, which counts
@@ -23,9 +22,9 @@ public enum CipherFormat {
     private final int keyBytes;
     private final int tagBytes;
 
-    CipherFormat(String number,  int keyBytes, int tagBytes) {
+    CipherFormat(String number, int keyBytes, int tagBytes) {
         this.number = number;
-        
+
         this.keyBytes = keyBytes;
         this.tagBytes = tagBytes;
     }
@@ -39,7 +38,6 @@ public enum CipherFormat {
     String number() {
         return number;
     }
-
 
     /**
      * The length of a data key. Every key holder authenticates it, so a key does not work under another format's

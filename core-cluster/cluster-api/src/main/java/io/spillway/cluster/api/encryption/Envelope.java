@@ -37,7 +37,6 @@ public record Envelope(CipherFormat format, Encryption encryption, KeyHolder hol
                 fields[3], fields[4]);
     }
 
-
     /** The length of an object's stored bytes: its size and any authentication tags. */
     public static long storedSize(ObjectAttributes attributes, long size, List<Long> partSizes) {
         return of(attributes).map(envelope -> size + envelope.bodyLengths(size, partSizes).stream()

@@ -1,6 +1,5 @@
 package io.spillway.cluster.api.file;
 
-import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -11,6 +10,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
 
 /** Syncs, replaces and deletes local files. A walk follows no link. */
 public final class FileTrees {

@@ -21,7 +21,6 @@ public final class JobHistory implements StateStore {
         this.stored = stored;
     }
 
-
     @Override
     public Optional<String> find(String name) {
         return memory.find(name).or(() -> stored.find(name));

@@ -21,7 +21,6 @@ public record Checksum(ChecksumAlgorithm algorithm, String value, Kind kind) {
         }
     }
 
-
     public byte[] bytes() {
         return HexFormat.of().parseHex(value);
     }
@@ -44,7 +43,6 @@ public record Checksum(ChecksumAlgorithm algorithm, String value, Kind kind) {
         ChecksumAlgorithm(int length) {
             this.length = length;
         }
-
 
         /** Returns the length of a checksum in bytes. */
         public int length() {

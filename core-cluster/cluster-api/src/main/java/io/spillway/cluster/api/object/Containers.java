@@ -159,7 +159,6 @@ public interface Containers {
             }
         }
 
-
         /** Returns the deadlines at which the lifecycle rules delete data. */
         public Deadlines deadlines() {
             return new Deadlines(parseRules());

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.sqlite;
 
-import io.spillway.cluster.api.file.FileTrees;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -10,6 +9,7 @@ import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 
+import io.spillway.cluster.api.file.FileTrees;
 import org.sqlite.SQLiteException;
 
 import static java.nio.file.StandardOpenOption.CREATE_NEW;

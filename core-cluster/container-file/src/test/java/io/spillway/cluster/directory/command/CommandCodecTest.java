@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.command;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,6 +17,7 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.InlineBytes;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.ChunkId;

@@ -9,12 +9,12 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.TieringCommand;
+import io.spillway.cluster.directory.Writes;
 import io.spillway.cluster.directory.container.history.HistoryBatches;
 import io.spillway.cluster.directory.container.location.GarbageTable;
 import io.spillway.cluster.directory.container.policy.ExpiredTable;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionTable;
-import io.spillway.cluster.directory.Writes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -35,6 +35,7 @@ import io.spillway.cluster.api.restore.DirectoryRebuild;
 import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjectListener;
 import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableBackupException;
 import io.spillway.cluster.api.restore.RebuildResult;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
@@ -50,7 +51,6 @@ import io.spillway.cluster.directory.container.backup.ContainerRestore.RestoreRe
 import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.directory.namespace.NamespaceRestore;
-import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;

@@ -1,13 +1,13 @@
 package io.spillway.cluster.directory.container;
 
-import java.nio.file.FileSystems;
-import java.nio.file.FileSystem;
-import java.net.URISyntaxException;
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.constantpool.StringEntry;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.net.URISyntaxException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;

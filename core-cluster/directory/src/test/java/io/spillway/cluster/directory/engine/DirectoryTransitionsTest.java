@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.Writes;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -49,6 +48,7 @@ import io.spillway.cluster.directory.ObjectCommand.TagObject;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.directory.Writes;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.Writes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -34,6 +33,7 @@ import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.directory.ObjectCommand.DeleteObject;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.Writes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

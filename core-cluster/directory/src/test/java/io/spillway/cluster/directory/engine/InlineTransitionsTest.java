@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.Writes;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +21,7 @@ import io.spillway.cluster.directory.ObjectCommand.CommitObject;
 import io.spillway.cluster.directory.ObjectCommand.DeleteObject;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.directory.Writes;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.Writes;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,6 +35,7 @@ import io.spillway.cluster.api.view.DirectoryRows;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.Writes;
 import io.spillway.cluster.directory.engine.NodesTogether.Node;
 import io.spillway.cluster.directory.engine.placement.Groups;
 import io.spillway.cluster.directory.engine.recovery.ForcedQuorum;

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.Writes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +29,7 @@ import io.spillway.cluster.api.view.DirectoryRows;
 import io.spillway.cluster.directory.FileCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.Writes;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.engine.NodesTogether.Node;
 import io.spillway.cluster.directory.engine.recovery.DirectoryCopy;

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.Writes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -16,14 +15,15 @@ import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Writes;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.engine.replica.DirectoryDiskSpace;
 import io.spillway.cluster.directory.engine.replica.FileWorkers;
 import io.spillway.cluster.directory.engine.replica.GroupApplier;
 import io.spillway.cluster.directory.engine.replica.GroupFiles;
-import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.sqlite.VolumeExhaustedException;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;
 import org.junit.jupiter.api.Test;

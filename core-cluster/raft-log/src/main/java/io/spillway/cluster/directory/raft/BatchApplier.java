@@ -1,7 +1,8 @@
 package io.spillway.cluster.directory.raft;
 
-import io.spillway.cluster.api.state.LogPosition;
 import java.util.List;
+
+import io.spillway.cluster.api.state.LogPosition;
 
 /** Applies the log's entries to the directory's files. */
 public interface BatchApplier {

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.raft;
 
-import io.spillway.cluster.api.state.LogPosition;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -9,6 +8,7 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 import io.spillway.cluster.api.file.FileTrees;
+import io.spillway.cluster.api.state.LogPosition;
 
 /**
  * The file {@code durable}, which holds the log position up to which the directory's files are synced. Replay starts

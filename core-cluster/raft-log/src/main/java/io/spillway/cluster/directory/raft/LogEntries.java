@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.raft;
 
-import io.spillway.cluster.api.state.LogPosition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +10,7 @@ import java.util.Objects;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.state.LogPosition;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.raft;
 
-import io.spillway.cluster.api.state.LogPosition;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.DirectoryStream;
@@ -14,6 +13,7 @@ import java.util.Properties;
 import java.util.UUID;
 
 import io.spillway.cluster.api.file.FileTrees;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.raft;
 
-import io.spillway.cluster.api.state.LogPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -11,6 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 import io.spillway.cluster.api.digest.Digests;
+import io.spillway.cluster.api.state.LogPosition;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;

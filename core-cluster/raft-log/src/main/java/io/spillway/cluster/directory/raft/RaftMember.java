@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.raft;
 
-import io.spillway.cluster.api.state.LogPosition;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -20,6 +19,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.logging.Level;
 
 import io.spillway.cluster.api.file.FileTrees;
+import io.spillway.cluster.api.state.LogPosition;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.raft;
 
-import io.spillway.cluster.api.state.LogPosition;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import io.spillway.cluster.api.FreePorts;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.raft.Membership.Member;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.link.NodeCertificates;

@@ -14,6 +14,7 @@ import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Generation;
@@ -47,7 +48,6 @@ import io.spillway.cluster.directory.container.version.VersionLock;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.container.version.WriteTable;
-import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**

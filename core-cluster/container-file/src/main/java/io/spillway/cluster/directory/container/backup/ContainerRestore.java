@@ -21,6 +21,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.MultipartUploads.UploadId;
 import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableBackupException;
 import io.spillway.cluster.api.restore.RebuildResult;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
@@ -51,7 +52,6 @@ import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionRow.Placement;
 import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.container.version.WriteTable;
-import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
 

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.FileCommand.Handoff;
 import io.spillway.cluster.directory.FileCommand.Handoff.Step;
 import io.spillway.cluster.directory.container.ContainerFile;
@@ -29,7 +30,6 @@ import io.spillway.cluster.directory.engine.routing.LeaderCalls;
 import io.spillway.cluster.directory.engine.routing.RemoteGroup;
 import io.spillway.cluster.directory.engine.routing.RootFeed;
 import io.spillway.cluster.directory.group.WorkIndex;
-import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;
 import io.spillway.cluster.link.RefusedCall;

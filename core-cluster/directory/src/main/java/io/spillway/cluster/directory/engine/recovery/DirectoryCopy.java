@@ -18,10 +18,10 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.file.FileTrees;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.group.WorkIndex;
-import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.ContainerFile;
@@ -19,7 +20,6 @@ import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.directory.engine.placement.Groups;
 import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
 import io.spillway.cluster.directory.engine.replica.GroupFiles;
-import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.link.NodeAddress;

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-import io.spillway.cluster.directory.raft.LogEntries;
 import io.spillway.cluster.api.state.LogPosition;
+import io.spillway.cluster.directory.raft.LogEntries;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.link.NodeCall;

@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.schedule.Waits;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.engine.DirectorySettings;
-import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.LoggedFile;

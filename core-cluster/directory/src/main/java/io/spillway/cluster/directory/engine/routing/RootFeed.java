@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
-import io.spillway.cluster.api.state.LogPosition;
 
 /** The root's latest changes of {@code directory.db}, for the nodes that cache that file. */
 public final class RootFeed {
