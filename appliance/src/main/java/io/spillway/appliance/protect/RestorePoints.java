@@ -23,7 +23,7 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableBackupException;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.container.backup.BackupIncrement;
-import io.spillway.cluster.directory.container.backup.ContainerRestore;
+import io.spillway.cluster.directory.container.restore.ContainerRestore;
 import io.spillway.cluster.directory.namespace.NamespaceRestore;
 import io.spillway.tier.restore.BackupCatalog;
 import io.spillway.tier.restore.RestoreException;

@@ -42,7 +42,7 @@ import io.spillway.cluster.directory.ObjectCommand.CommitPart;
 import io.spillway.cluster.directory.ObjectHead;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.command.Cbor;
-import io.spillway.cluster.directory.container.backup.ContainerImport;
+import io.spillway.cluster.directory.container.restore.ContainerImport;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;

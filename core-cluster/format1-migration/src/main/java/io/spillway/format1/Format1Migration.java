@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.name.ClusterId;
-import io.spillway.cluster.directory.container.backup.ContainerImport;
+import io.spillway.cluster.directory.container.restore.ContainerImport;
 import io.spillway.cluster.directory.rebuild.DirectoryImport;
 import io.spillway.cluster.directory.rebuild.RestoredMark;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;

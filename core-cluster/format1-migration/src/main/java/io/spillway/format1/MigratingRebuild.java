@@ -16,7 +16,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.restore.DirectoryRebuild;
 import io.spillway.cluster.api.restore.RebuildResult;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
-import io.spillway.cluster.directory.container.backup.ContainerImport;
+import io.spillway.cluster.directory.container.restore.ContainerImport;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;

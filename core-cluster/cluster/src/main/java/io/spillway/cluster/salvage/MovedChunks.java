@@ -27,7 +27,7 @@ import io.spillway.cluster.chunk.ChunkDescription;
 import io.spillway.cluster.chunk.ChunkFiles;
 import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.WriteId;
-import io.spillway.cluster.directory.container.backup.ChunkRelink;
+import io.spillway.cluster.directory.container.restore.ChunkRelink;
 import io.spillway.cluster.directory.rebuild.SalvageCatalog;
 
 /**

@@ -24,7 +24,7 @@ import io.spillway.cluster.chunk.ChunkDescription.Provenance;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.ObjectHead;
 import io.spillway.cluster.directory.ObjectVersion;
-import io.spillway.cluster.directory.container.backup.BackupContents;
+import io.spillway.cluster.directory.container.restore.BackupContents;
 import io.spillway.cluster.directory.rebuild.SalvageCatalog;
 import io.spillway.cluster.salvage.SalvagedBytes.Piece;
 import io.spillway.cluster.salvage.SalvagedBytes.Source;

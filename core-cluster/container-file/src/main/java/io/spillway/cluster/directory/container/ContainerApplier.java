@@ -3,6 +3,7 @@ package io.spillway.cluster.directory.container;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
@@ -21,54 +22,63 @@ import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.UpkeepCommand;
 import io.spillway.cluster.directory.container.backup.BackupJournal;
 import io.spillway.cluster.directory.container.backup.Backups;
+import io.spillway.cluster.directory.container.change.ChangeTable;
+import io.spillway.cluster.directory.container.change.DeferredSections;
+import io.spillway.cluster.directory.container.change.FollowerTable;
+import io.spillway.cluster.directory.container.change.PeerProgressTable;
+import io.spillway.cluster.directory.container.expiry.ExpiryBrake;
+import io.spillway.cluster.directory.container.expiry.ExpiryCommands;
 import io.spillway.cluster.directory.container.history.HistoryActivity;
 import io.spillway.cluster.directory.container.history.HistoryBatches;
-import io.spillway.cluster.directory.container.history.HistoryClock;
 import io.spillway.cluster.directory.container.history.HistoryLog;
-import io.spillway.cluster.directory.container.history.LaterWriteTable;
-import io.spillway.cluster.directory.container.history.ProtectionRow;
-import io.spillway.cluster.directory.container.history.Rollbacks;
 import io.spillway.cluster.directory.container.history.UnprotectedTable;
+import io.spillway.cluster.directory.container.intent.TotalTables;
+import io.spillway.cluster.directory.container.location.GarbageSettlement;
 import io.spillway.cluster.directory.container.location.GarbageTable;
-import io.spillway.cluster.directory.container.location.MetachunkTable;
 import io.spillway.cluster.directory.container.location.ReverseDirectoryTable;
 import io.spillway.cluster.directory.container.location.VerificationTable;
+import io.spillway.cluster.directory.container.location.WriteTable;
+import io.spillway.cluster.directory.container.maintenance.ReplicaCommands;
 import io.spillway.cluster.directory.container.move.IntentCommands;
+import io.spillway.cluster.directory.container.move.IntentTransitions;
 import io.spillway.cluster.directory.container.move.PackImport;
 import io.spillway.cluster.directory.container.move.RecallCommit;
-import io.spillway.cluster.directory.container.move.TotalTables;
-import io.spillway.cluster.directory.container.policy.ExpiredTable;
-import io.spillway.cluster.directory.container.policy.ExpiryBatchTable;
-import io.spillway.cluster.directory.container.policy.ExpiryBrake;
-import io.spillway.cluster.directory.container.policy.ReadTable;
+import io.spillway.cluster.directory.container.object.LockCommands;
+import io.spillway.cluster.directory.container.object.ObjectCommands;
+import io.spillway.cluster.directory.container.object.Renames;
+import io.spillway.cluster.directory.container.object.UploadCommands;
+import io.spillway.cluster.directory.container.policy.Exemptions;
+import io.spillway.cluster.directory.container.policy.ReadCommands;
 import io.spillway.cluster.directory.container.policy.ReviewTable;
+import io.spillway.cluster.directory.container.protection.LaterWriteTable;
+import io.spillway.cluster.directory.container.protection.ProtectionCommands;
+import io.spillway.cluster.directory.container.protection.Rollbacks;
+import io.spillway.cluster.directory.container.setting.BucketVersioning;
 import io.spillway.cluster.directory.container.setting.LifecycleTable;
 import io.spillway.cluster.directory.container.setting.NotificationTable;
 import io.spillway.cluster.directory.container.setting.SettingTable;
 import io.spillway.cluster.directory.container.setting.TagTable;
-import io.spillway.cluster.directory.container.site.ChangeTable;
-import io.spillway.cluster.directory.container.site.DeferredSections;
 import io.spillway.cluster.directory.container.site.DivergentReplay;
 import io.spillway.cluster.directory.container.site.DivergentTable;
-import io.spillway.cluster.directory.container.site.ReplicationCommands;
+import io.spillway.cluster.directory.container.site.RoleCommands;
+import io.spillway.cluster.directory.container.site.SectionApplier;
+import io.spillway.cluster.directory.container.transaction.Header;
+import io.spillway.cluster.directory.container.transaction.OperationTable;
+import io.spillway.cluster.directory.container.transaction.PendingHoldings;
+import io.spillway.cluster.directory.container.transaction.ProtectionRow;
+import io.spillway.cluster.directory.container.transaction.Transaction;
+import io.spillway.cluster.directory.container.version.ExpiryBatchTable;
 import io.spillway.cluster.directory.container.version.FileTimeTable;
-import io.spillway.cluster.directory.container.version.LedgerEntries;
-import io.spillway.cluster.directory.container.version.ObjectCommands;
-import io.spillway.cluster.directory.container.version.Renames;
-import io.spillway.cluster.directory.container.version.UploadCommands;
-import io.spillway.cluster.directory.container.version.VersionLock;
-import io.spillway.cluster.directory.container.version.VersionTable;
-import io.spillway.cluster.directory.container.version.WriteTable;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 
 /** Dispatches each container command, and refuses those that the container's state does not allow. */
-public final class ContainerApplier {
+final class ContainerApplier {
     private static final long SECOND_MILLIS = 1000;
     private static final long HOUR_MILLIS = Duration.ofHours(1).toMillis();
 
     private ContainerApplier() {}
 
-    public static Outcome apply(Transaction tx, ContainerCommand command) {
+    static Outcome apply(Transaction tx, ContainerCommand command) {
         if (tx.header().state == Header.State.DROPPED && command instanceof HistoryCommand.RecreateFile) {
             // The other members have replaced their files at this entry, and repair fetches one of those.
             throw new DamagedFileException("this node has an earlier file of bucket " + tx.header().ref);
@@ -86,7 +96,7 @@ public final class ContainerApplier {
                 case TieringCommand.ExpireVersions _ -> new Outcome.Expired(0, 0);
                 case TieringCommand.ChangeStoragePolicy _,TieringCommand.RetainVersions _ -> new Outcome.Moved(0);
                 case ContainerCommand _ ->
-                    new Outcome.Refused(ChangeTable.hasFrozenReplica(tx.file(), Section.SITE_FOLLOWER)
+                    new Outcome.Refused(FollowerTable.hasFrozenReplica(tx.file(), Section.SITE_FOLLOWER)
                             ? new Refusal.KeepsCopy()
                             : new Refusal.Following());
             };
@@ -97,18 +107,18 @@ public final class ContainerApplier {
                     : new Outcome.Done();
             case HistoryCommand.RecreateFile _ -> new Outcome.Done();
             case HistoryCommand.ReopenFile reopen -> reopen(tx, reopen);
-            case HistoryCommand.ConfigureProtection configure -> ProtectionRow.configure(tx, configure);
+            case HistoryCommand.ConfigureProtection configure -> ProtectionCommands.configure(tx, configure);
             case HistoryCommand.RollBack back -> Rollbacks.apply(tx, back);
-            case HistoryCommand.PurgeHistory purge -> HistoryBatches.purge(tx, purge);
-            case HistoryCommand.CorrectHistoryTimes _ -> HistoryClock.correctIfAhead(tx);
+            case HistoryCommand.PurgeHistory purge -> ProtectionCommands.purgeHistory(tx, purge);
+            case HistoryCommand.CorrectHistoryTimes _ -> ProtectionCommands.correctHistoryTimes(tx);
             case HistoryCommand.NoteWave note -> HistoryActivity.noteWave(tx, note.wave());
-            case HistoryCommand.SettleWave _ -> HistoryActivity.settleWave(tx);
+            case HistoryCommand.SettleWave _ -> ProtectionCommands.settleWave(tx);
             case HistoryCommand.SettleLaterWrites settle -> LaterWriteTable.settle(tx, settle);
             case HistoryCommand.SeedProtection _ -> UnprotectedTable.enqueueExistingVersions(tx);
             case HistoryCommand.MarkUnprotected mark -> UnprotectedTable.markUnprotected(tx, mark);
-            case HistoryCommand.PublishRecoveryPoint publish -> ProtectionRow.publishRecoveryPoint(tx, publish);
+            case HistoryCommand.PublishRecoveryPoint publish -> ProtectionCommands.publishRecoveryPoint(tx, publish);
             case HistoryCommand.NoteReleased(_, long batch) -> HistoryBatches.markReleased(tx, batch);
-            case HistoryCommand.DropCopies drop -> UnprotectedTable.dropCopies(tx, drop);
+            case HistoryCommand.DropCopies drop -> ProtectionCommands.dropCopies(tx, drop);
             case FileCommand.Handoff _ -> throw new IllegalStateException("HandoffState applies this command");
             case FileCommand.CloseFile close -> close(tx, close);
             case FileCommand.DropFile _ -> drop(tx);
@@ -118,8 +128,8 @@ public final class ContainerApplier {
             case ObjectCommand.ImportObject imported ->
                 ObjectCommands.importObject(tx, imported);
             case ObjectCommand.ImportRemote remote -> PackImport.apply(tx, remote);
-            case ObjectCommand.ImportPack pack -> tx.inBatch(() -> PackImport.apply(tx, pack));
-            case ObjectCommand.ImportObjects batch -> tx.inBatch(() -> ObjectCommands.importObjects(tx, batch));
+            case ObjectCommand.ImportPack pack -> inBatch(tx, () -> PackImport.apply(tx, pack));
+            case ObjectCommand.ImportObjects batch -> inBatch(tx, () -> ObjectCommands.importObjects(tx, batch));
             case ObjectCommand.EncryptObject encrypt -> ObjectCommands.encrypt(tx, encrypt);
             case ObjectCommand.ImportMarker marker -> ObjectCommands.importMarker(tx, marker);
             case FileCommand.SetDocument document -> SettingTable.store(tx, document);
@@ -129,7 +139,7 @@ public final class ContainerApplier {
             case UpkeepCommand.FillTotals _ -> TotalTables.backfill(tx);
             case ObjectCommand.AbandonWrite abandon -> DeferredSections.end(tx.file()).isPresent()
                     ? new Outcome.Refused(new Refusal.WriteMismatch("a deferred section may need the write"))
-                    : WriteTable.abandon(tx, abandon);
+                    : ObjectCommands.abandonWrite(tx, abandon);
             case ObjectCommand.DeleteObject delete -> ObjectCommands.delete(tx, delete);
             case ObjectCommand.ReplaceAttributes replace -> ObjectCommands.replaceAttributes(tx, replace);
             case ObjectCommand.SetObjectAcl acl -> ObjectCommands.setAcl(tx, acl);
@@ -139,9 +149,9 @@ public final class ContainerApplier {
             case ObjectCommand.UpdateAttributes update -> ObjectCommands.updateAttributes(tx, update);
             case ObjectCommand.TagObject tag -> ObjectCommands.replaceTags(tx, tag);
             case FileCommand.TagContainer(_, Tags tags) -> TagTable.store(tx, tags);
-            case FileCommand.SetVersioning(_, Versioning versioning) -> VersionLock.setVersioning(tx, versioning);
-            case ObjectCommand.LockObject lock -> VersionLock.changeLock(tx, lock);
-            case FileCommand.LockContainer lock -> VersionLock.configureBucketLock(tx, lock);
+            case FileCommand.SetVersioning(_, Versioning versioning) -> BucketVersioning.setVersioning(tx, versioning);
+            case ObjectCommand.LockObject lock -> LockCommands.changeLock(tx, lock);
+            case FileCommand.LockContainer lock -> BucketVersioning.configureBucketLock(tx, lock);
             case FileCommand.SetNotifications(_, var rules) -> NotificationTable.store(tx, rules);
             case FileCommand.SetLifecycle(_, Optional<StoredLifecycle> lifecycle) ->
                 LifecycleTable.store(tx, lifecycle);
@@ -149,40 +159,40 @@ public final class ContainerApplier {
             case ObjectCommand.CommitPart part -> UploadCommands.commitPart(tx, part);
             case ObjectCommand.CompleteUpload complete -> UploadCommands.complete(tx, complete);
             case ObjectCommand.AbortUpload abort -> UploadCommands.abort(tx, abort);
-            case TieringCommand.NoteReads reads -> VersionTable.noteReads(tx, reads);
+            case TieringCommand.NoteReads reads -> ReadCommands.noteReads(tx, reads);
             case TieringCommand.NoteRestore restore -> ChangeTable.noteRestore(tx, restore);
-            case TieringCommand.CountReads reads -> ReadTable.countReads(tx, reads);
-            case TieringCommand.RetainVersions retain -> VersionLock.retainVersions(tx, retain);
-            case TieringCommand.UpdateLedger update -> LedgerEntries.update(tx, update);
-            case TieringCommand.Stay stay -> tx.inBatch(() -> VersionTable.exemptFromRules(tx, stay));
-            case TieringCommand.ChangeStoragePolicy change -> VersionTable.changeStoragePolicy(tx, change);
+            case TieringCommand.CountReads reads -> ReadCommands.countReads(tx, reads);
+            case TieringCommand.RetainVersions retain -> LockCommands.retainVersions(tx, retain);
+            case TieringCommand.UpdateLedger update -> LockCommands.updateLedger(tx, update);
+            case TieringCommand.Stay stay -> inBatch(tx, () -> Exemptions.exemptFromRules(tx, stay));
+            case TieringCommand.ChangeStoragePolicy change -> ReplicaCommands.changeStoragePolicy(tx, change);
             case TieringCommand.NoteReview(_, Review review) -> ReviewTable.store(tx, review);
             case StreamCommand.Follow(_, String follower) -> {
-                ChangeTable.addFollower(tx, follower);
+                FollowerTable.addFollower(tx, follower);
                 yield new Outcome.Done();
             }
             case StreamCommand.StopFollowing(_, String follower) -> {
-                ChangeTable.removeFollower(tx, follower);
+                FollowerTable.removeFollower(tx, follower);
                 yield new Outcome.Done();
             }
             case StreamCommand.KeepCopy(_, String follower) -> {
-                ChangeTable.freezeReplica(tx, follower);
+                FollowerTable.freezeReplica(tx, follower);
                 yield new Outcome.Done();
             }
             case StreamCommand.EndCopy(_, String follower) -> {
-                ChangeTable.unfreezeReplica(tx, follower);
+                FollowerTable.unfreezeReplica(tx, follower);
                 yield new Outcome.Done();
             }
             case StreamCommand.DropFollower(_, String follower, long position) -> {
-                ChangeTable.dropSlowFollower(tx, follower, position);
+                FollowerTable.dropSlowFollower(tx, follower, position);
                 yield new Outcome.Done();
             }
             case StreamCommand.AcknowledgeChanges(_, String follower, long position) -> {
-                ChangeTable.acknowledge(tx, follower, position);
+                FollowerTable.acknowledge(tx, follower, position);
                 yield new Outcome.Done();
             }
             case StreamCommand.CarryOut carried -> {
-                ChangeTable.acknowledgePeer(tx, carried);
+                PeerProgressTable.acknowledgePeer(tx, carried);
                 yield new Outcome.Done();
             }
             case UpkeepCommand.CorrectUsage(_, Usage missing) -> {
@@ -198,43 +208,43 @@ public final class ContainerApplier {
                 }
                 yield new Outcome.Done();
             }
-            case UpkeepCommand.SettleGarbage settle -> tx.inBatch(() -> GarbageTable.settleGarbage(tx, settle));
+            case UpkeepCommand.SettleGarbage settle -> inBatch(tx, () -> GarbageSettlement.settleGarbage(tx, settle));
             case UpkeepCommand.ExpectCopies expect -> new Outcome.Drawn(GarbageTable.noteUncommitted(tx, expect));
-            case UpkeepCommand.TakeCopies take -> MetachunkTable.replaceReplicas(tx, take);
+            case UpkeepCommand.TakeCopies take -> ReplicaCommands.replaceReplicas(tx, take);
             case UpkeepCommand.DeferGarbage defer -> GarbageTable.deferGarbage(tx, defer);
-            case TieringCommand.GiveUpShares shares -> GarbageTable.releasePackShares(tx, shares);
+            case TieringCommand.GiveUpShares shares -> GarbageSettlement.releasePackShares(tx, shares);
             case TieringCommand.NoteProofs proofs -> VerificationTable.recordResults(tx, proofs);
-            case TieringCommand.ExpireVersions expire -> ExpiredTable.expire(tx, expire);
-            case TieringCommand.BringBack back -> ExpiredTable.restore(tx, back);
-            case TieringCommand.RemoveExpired remove -> ExpiredTable.purgeBatch(tx, remove);
-            case StreamCommand.DropLeftBehind drop -> ExpiredTable.deleteDivergent(tx, drop);
-            case TieringCommand.DropExpired drop -> ExpiredTable.drop(tx, drop);
+            case TieringCommand.ExpireVersions expire -> ExpiryCommands.expire(tx, expire);
+            case TieringCommand.BringBack back -> ExpiryCommands.restore(tx, back);
+            case TieringCommand.RemoveExpired remove -> ExpiryCommands.purgeBatch(tx, remove);
+            case StreamCommand.DropLeftBehind drop -> ExpiryCommands.deleteDivergent(tx, drop);
+            case TieringCommand.DropExpired drop -> ExpiryCommands.drop(tx, drop);
             case TieringCommand.AllowExpiry allow -> ExpiryBrake.release(tx, allow);
-            case TieringCommand.PlanIntents plan -> tx.inBatch(() -> IntentCommands.planIntents(tx, plan));
+            case TieringCommand.PlanIntents plan -> inBatch(tx, () -> IntentCommands.planIntents(tx, plan));
             case TieringCommand.ExpectPack expect -> new Outcome.Drawn(GarbageTable.noteUncommitted(tx, expect));
-            case TieringCommand.CommitPack commit -> tx.inBatch(() -> IntentCommands.commitPack(tx, commit));
+            case TieringCommand.CommitPack commit -> inBatch(tx, () -> IntentCommands.commitPack(tx, commit));
             case TieringCommand.Repack repack -> IntentCommands.repack(tx, repack);
             case TieringCommand.MoveCopy copy -> IntentCommands.moveCopy(tx, copy);
-            case TieringCommand.ReleaseIntents release -> tx.inBatch(() -> IntentCommands.releaseIntents(tx, release));
-            case TieringCommand.CommitRecalls recalls -> tx.inBatch(() -> RecallCommit.apply(tx, recalls));
-            case TieringCommand.AdvanceIntent advance -> IntentCommands.advanceIntent(tx, advance);
+            case TieringCommand.ReleaseIntents release -> inBatch(tx, () -> IntentCommands.releaseIntents(tx, release));
+            case TieringCommand.CommitRecalls recalls -> inBatch(tx, () -> RecallCommit.apply(tx, recalls));
+            case TieringCommand.AdvanceIntent advance -> IntentTransitions.advanceIntent(tx, advance);
             case UpkeepCommand.RecordBackup backup -> Backups.record(tx, backup);
             case UpkeepCommand.StartJournal _ -> BackupJournal.start(tx);
             case FileCommand.ResumeFile _ -> new Outcome.Done();
             // The group applies it, without the file.
             case FileCommand.AbandonFile _ -> new Outcome.Refused(new Refusal.ConditionFailed());
-            case StreamCommand.TakeSection take -> ReplicationCommands.applyReplicated(tx, take);
-            case StreamCommand.TakeLate late -> ReplicationCommands.applyLateVersion(tx, late);
-            case StreamCommand.StopWriting stop -> ReplicationCommands.demote(tx, stop);
+            case StreamCommand.TakeSection take -> SectionApplier.applyReplicated(tx, take);
+            case StreamCommand.TakeLate late -> SectionApplier.applyLateVersion(tx, late);
+            case StreamCommand.StopWriting stop -> RoleCommands.demote(tx, stop);
             case StreamCommand.ApplyDivergent apply -> DivergentReplay.apply(tx, apply);
             case StreamCommand.SettleDivergent settle -> DivergentTable.settle(tx, settle);
             case UpkeepCommand.TrimOperations _ -> OperationTable.deleteExpired(tx);
-            case StreamCommand.GoBack back -> ReplicationCommands.rewind(tx, back);
-            case StreamCommand.StartWriting start -> ReplicationCommands.promote(tx, start);
+            case StreamCommand.GoBack back -> RoleCommands.rewind(tx, back);
+            case StreamCommand.StartWriting start -> RoleCommands.promote(tx, start);
             case FileCommand.LimitContainer(_, Optional<Long> objects, Optional<Long> bytes) -> {
                 tx.header().maxObjects = objects.orElse(null);
                 tx.header().maxBytes = bytes.orElse(null);
-                tx.recordSettings();
+                ChangeTable.recordSettings(tx);
                 yield new Outcome.Done();
             }
         };
@@ -310,10 +320,10 @@ public final class ContainerApplier {
         Backups.scheduleDeletion(tx, command.graces().map(graces -> tx.timeAfter(graces.remote())).orElse(tx.now()));
         if (tx.header().state == Header.State.FOLLOWING) {
             // The other site has removed the container first, and points to nothing of it.
-            ChangeTable.removeFollower(tx, Section.SITE_FOLLOWER);
+            FollowerTable.removeFollower(tx, Section.SITE_FOLLOWER);
         }
-        ChangeTable.deleteDroppedFollowers(tx);
-        ExpiredTable.makeAllDue(tx);
+        FollowerTable.deleteDroppedFollowers(tx);
+        ExpiryCommands.makeAllDue(tx);
         command.graces().ifPresent(graces -> LaterWriteTable.clear(tx, graces));
         tx.header().state = Header.State.CLOSED;
         return new Outcome.Done();
@@ -327,7 +337,7 @@ public final class ContainerApplier {
             ProtectionRow.withdrawPoint(tx);
             header.state = command.following() ? Header.State.FOLLOWING : Header.State.OPEN;
             if (!command.following()) {
-                tx.recordSettings();
+                ChangeTable.recordSettings(tx);
             }
             header.lastCountedChange = Math.min(header.lastCountedChange, header.lastChange - 1);
         }
@@ -337,7 +347,7 @@ public final class ContainerApplier {
     private static Outcome drop(Transaction tx) {
         Header header = tx.header();
         if (header.state != Header.State.CLOSED || header.garbageNotes > 0 || header.openIntents > 0
-                || ChangeTable.hasUnreadChanges(tx.file(), header)) {
+                || FollowerTable.hasUnreadChanges(tx.file(), header)) {
             return new Outcome.Refused(new Refusal.ContainerNotEmpty());
         }
         header.state = Header.State.DROPPED;
@@ -353,6 +363,21 @@ public final class ContainerApplier {
         if (tx.now() / HOUR_MILLIS != before / HOUR_MILLIS) {
             WriteTable.pruneAbandoned(tx);
             UploadCommands.pruneCompleted(tx);
+        }
+    }
+
+    /** Applies a command with multi-row statements. */
+    private static Outcome inBatch(Transaction tx, Supplier<Outcome> command) {
+        var holdings = new PendingHoldings();
+        tx.header().pendingHoldings = holdings;
+        try {
+            return tx.file().inBatch(() -> {
+                Outcome outcome = command.get();
+                ReverseDirectoryTable.flush(tx, holdings);
+                return outcome;
+            });
+        } finally {
+            tx.header().pendingHoldings = null;
         }
     }
 }

@@ -17,6 +17,7 @@ import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.FileCommand;
@@ -39,13 +40,17 @@ import io.spillway.cluster.directory.UpkeepCommand.CorrectUsage;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.backup.ContainerSnapshot;
+import io.spillway.cluster.directory.container.change.FollowerTable;
 import io.spillway.cluster.directory.container.history.VersionGaps;
 import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.schema.ContainerSchema;
 import io.spillway.cluster.directory.container.setting.ContainerSettings;
 import io.spillway.cluster.directory.container.setting.LifecycleTable;
 import io.spillway.cluster.directory.container.setting.SettingTable;
-import io.spillway.cluster.directory.container.site.ChangeTable;
-import io.spillway.cluster.api.state.LogPosition;
+import io.spillway.cluster.directory.container.transaction.Header;
+import io.spillway.cluster.directory.container.transaction.OperationTable;
+import io.spillway.cluster.directory.container.transaction.ReplayRule;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.LoggedFile;
@@ -163,7 +168,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
         if (header.appliedPosition.index() >= position.index()) {
             return new Applied(
                     operations.stream().map(operation -> OperationTable.storedOutcome(database, operation)).toList(),
-                    readPendingWork(database, header, deadlines.isPresent()), header.usageNow());
+                    readPendingWork(database, header, deadlines.isPresent()), ContainerReads.Counted.of(header));
         }
         this.header = null;
         header.newLifecycle = false;
@@ -206,7 +211,8 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
             header.appliedPosition = position;
             header.store(database);
             return new Applied(outcomes, readPendingWork(database, header,
-                    header.newLifecycle ? LifecycleTable.isSet(database) : deadlines.isPresent()), header.usageNow());
+                    header.newLifecycle ? LifecycleTable.isSet(database) : deadlines.isPresent()),
+                    ContainerReads.Counted.of(header));
         });
         if (header.newDocuments) {
             documents = new AtomicReference<>();
@@ -261,7 +267,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
                 : GarbageTable.oldestDue(database).map(OptionalLong::of).orElse(OptionalLong.empty());
         return new ContainerWork(header.openIntents, header.garbageNotes, oldest, header.openUploads, header.partBytes,
                 header.isInUse() && header.lastCountedChange < header.lastChange,
-                ChangeTable.hasUnreadChanges(database, header), lifecycle, !header.isInUse(),
+                FollowerTable.hasUnreadChanges(database, header), lifecycle, !header.isInUse(),
                 header.state == Header.State.DROPPED);
     }
 

@@ -24,8 +24,8 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.directory.FileCommand.CreateFile;
 import io.spillway.cluster.api.state.LogPosition;
+import io.spillway.cluster.directory.FileCommand.CreateFile;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -408,7 +408,7 @@ public final class ContainerFiles implements AutoCloseable {
         }) == null;
     }
 
-    public int size() {
+    int size() {
         return open.size();
     }
 

@@ -61,15 +61,16 @@ import io.spillway.cluster.directory.Rewrites;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.LateSlot;
 import io.spillway.cluster.directory.WriteId;
-import io.spillway.cluster.directory.container.history.HistoryReads;
-import io.spillway.cluster.directory.container.location.PackedWalk;
+import io.spillway.cluster.directory.container.maintenance.LockedWalk;
+import io.spillway.cluster.directory.container.maintenance.PackedWalk;
 import io.spillway.cluster.directory.container.policy.CandidateWalk;
 import io.spillway.cluster.directory.container.policy.ChangedWalk;
 import io.spillway.cluster.directory.container.policy.FolderScan;
 import io.spillway.cluster.directory.container.policy.OutlinePart;
 import io.spillway.cluster.directory.container.policy.PlacedVersions;
+import io.spillway.cluster.directory.container.protection.HistoryReads;
 import io.spillway.cluster.directory.container.setting.ContainerSettings;
-import io.spillway.cluster.directory.container.version.LockedWalk;
+import io.spillway.cluster.directory.container.transaction.Header;
 import io.spillway.policy.fact.Facts.Rank;
 import io.spillway.policy.fact.Folder;
 
@@ -169,7 +170,12 @@ public interface ContainerReads extends HistoryReads {
     List<Backlog> backlogs();
 
     /** The container's usage, as of a change position and a log index. */
-    record Counted(AccountName account, Usage usage, long position, OpenUploads uploads, long applied) {}
+    record Counted(AccountName account, Usage usage, long position, OpenUploads uploads, long applied) {
+        static Counted of(Header header) {
+            return new Counted(header.account, header.usage(), header.lastChange, header.uploads(),
+                    header.appliedPosition.index());
+        }
+    }
 
     /**
      * Recounts all rows, and returns the correction to the stored usage. This takes seconds for millions of objects.

@@ -64,47 +64,53 @@ import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.LateSlot;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.container.backup.Backups;
-import io.spillway.cluster.directory.container.history.FileHistoryReads;
+import io.spillway.cluster.directory.container.change.ChangeTable;
+import io.spillway.cluster.directory.container.change.FollowerTable;
+import io.spillway.cluster.directory.container.change.PeerProgressTable;
+import io.spillway.cluster.directory.container.change.ReplicationProgressRow;
+import io.spillway.cluster.directory.container.expiry.ExpiryBrake;
+import io.spillway.cluster.directory.container.intent.Cohorts;
+import io.spillway.cluster.directory.container.intent.IntentTable;
+import io.spillway.cluster.directory.container.intent.SetAsideTotals;
+import io.spillway.cluster.directory.container.intent.TotalTables;
 import io.spillway.cluster.directory.container.location.GarbageTable;
 import io.spillway.cluster.directory.container.location.MetachunkTable;
 import io.spillway.cluster.directory.container.location.PackTable;
-import io.spillway.cluster.directory.container.location.PackedWalk;
 import io.spillway.cluster.directory.container.location.ReverseDirectoryTable;
 import io.spillway.cluster.directory.container.location.VerificationTable;
-import io.spillway.cluster.directory.container.move.Cohorts;
-import io.spillway.cluster.directory.container.move.IntentTable;
-import io.spillway.cluster.directory.container.move.SetAsideTotals;
-import io.spillway.cluster.directory.container.move.TotalTables;
+import io.spillway.cluster.directory.container.location.WriteTable;
+import io.spillway.cluster.directory.container.maintenance.LockedWalk;
+import io.spillway.cluster.directory.container.maintenance.PackedWalk;
+import io.spillway.cluster.directory.container.maintenance.UnreadableVersions;
+import io.spillway.cluster.directory.container.object.Listings;
+import io.spillway.cluster.directory.container.object.UploadTable;
 import io.spillway.cluster.directory.container.policy.CandidatePage;
 import io.spillway.cluster.directory.container.policy.CandidateWalk;
 import io.spillway.cluster.directory.container.policy.ChangedWalk;
-import io.spillway.cluster.directory.container.policy.ExpiredTable;
-import io.spillway.cluster.directory.container.policy.ExpiryBatchTable;
-import io.spillway.cluster.directory.container.policy.ExpiryBrake;
 import io.spillway.cluster.directory.container.policy.FolderScan;
 import io.spillway.cluster.directory.container.policy.OutlinePart;
 import io.spillway.cluster.directory.container.policy.PlacedVersions;
 import io.spillway.cluster.directory.container.policy.ReviewTable;
+import io.spillway.cluster.directory.container.protection.FileHistoryReads;
+import io.spillway.cluster.directory.container.schema.Ids;
 import io.spillway.cluster.directory.container.setting.ContainerSettings;
 import io.spillway.cluster.directory.container.setting.LifecycleTable;
 import io.spillway.cluster.directory.container.setting.NotificationTable;
 import io.spillway.cluster.directory.container.setting.SettingTable;
 import io.spillway.cluster.directory.container.setting.TagTable;
-import io.spillway.cluster.directory.container.site.ChangeTable;
 import io.spillway.cluster.directory.container.site.DivergentTable;
-import io.spillway.cluster.directory.container.site.ReplicationProgressRow;
 import io.spillway.cluster.directory.container.site.SectionBuilder;
 import io.spillway.cluster.directory.container.site.SectionOrder;
 import io.spillway.cluster.directory.container.site.SlotDigest;
 import io.spillway.cluster.directory.container.site.SlotExporter;
+import io.spillway.cluster.directory.container.transaction.Header;
+import io.spillway.cluster.directory.container.transaction.OperationTable;
+import io.spillway.cluster.directory.container.version.ExpiredTable;
+import io.spillway.cluster.directory.container.version.ExpiryBatchTable;
 import io.spillway.cluster.directory.container.version.FileTimeTable;
-import io.spillway.cluster.directory.container.version.Listings;
-import io.spillway.cluster.directory.container.version.LockedWalk;
 import io.spillway.cluster.directory.container.version.NoncurrentTable;
-import io.spillway.cluster.directory.container.version.UploadTable;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionTable;
-import io.spillway.cluster.directory.container.version.WriteTable;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.LoggedFile;
 import io.spillway.cluster.directory.sqlite.Row;
@@ -113,7 +119,6 @@ import io.spillway.policy.fact.Folder;
 
 /** The reads of one file; valid only inside the read transaction that {@link ContainerFile#read} opened. */
 final class FileReads extends FileHistoryReads implements ContainerReads {
-
     private static final int ROWS_PER_TRANSACTION = 5000;
 
     private final LoggedFile logged;
@@ -282,22 +287,22 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public boolean isDropped(String follower) {
-        return ChangeTable.followers(file).stream().anyMatch(each -> each.name().equals(follower) && each.dropped());
+        return FollowerTable.followers(file).stream().anyMatch(each -> each.name().equals(follower) && each.dropped());
     }
 
     @Override
     public boolean isFollower(String name) {
-        return ChangeTable.followers(file).stream().anyMatch(each -> each.name().equals(name));
+        return FollowerTable.followers(file).stream().anyMatch(each -> each.name().equals(name));
     }
 
     @Override
     public boolean keepsCopy(String follower) {
-        return ChangeTable.hasFrozenReplica(file, follower);
+        return FollowerTable.hasFrozenReplica(file, follower);
     }
 
     @Override
     public boolean isPointing(String follower) {
-        return ChangeTable.followers(file).stream()
+        return FollowerTable.followers(file).stream()
                 .anyMatch(each -> each.name().equals(follower) && each.points());
     }
 
@@ -308,18 +313,18 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public boolean isUnread(String follower) {
-        return ChangeTable.hasUnreadChanges(file, follower);
+        return FollowerTable.hasUnreadChanges(file, follower);
     }
 
     @Override
     public Page page(Optional<Mark> after, int limit) {
-        return ChangeTable.readListingPage(file, after, limit);
+        return Listings.readListingPage(file, after, limit);
     }
 
     @Override
     public List<Backlog> backlogs() {
         long last = lastChange();
-        return ChangeTable.followers(file).stream()
+        return FollowerTable.followers(file).stream()
                 .filter(follower -> !follower.dropped() && follower.position() < last)
                 .map(follower -> new Backlog(follower.name(), follower.position(), last - follower.position()))
                 .sorted(Comparator.comparingLong(Backlog::position)).toList();
@@ -332,7 +337,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public Counted counted() {
-        return Header.load(file).usageNow();
+        return Counted.of(Header.load(file));
     }
 
     @Override
@@ -406,7 +411,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public List<GarbageNote> remoteGarbage(long now, long passed, Optional<GarbageNote> after, int limit) {
-        return GarbageTable.listDueRemote(file, now, passed, after, limit);
+        return PeerProgressTable.listCollectableRemote(file, now, passed, after, limit);
     }
 
     @Override
@@ -436,7 +441,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public Unreadable unreadable(Optional<ObjectKey> after) {
-        return VerificationTable.listUnreadable(file, after.map(ObjectKey::utf8).orElse(new byte[0]));
+        return UnreadableVersions.list(file, after.map(ObjectKey::utf8).orElse(new byte[0]));
     }
 
     @Override

@@ -7,12 +7,14 @@ import java.util.UUID;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.FileCommand;
 import io.spillway.cluster.directory.FileCommand.Handoff;
 import io.spillway.cluster.directory.FileCommand.Handoff.Step;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
-import io.spillway.cluster.api.state.LogPosition;
+import io.spillway.cluster.directory.container.schema.ContainerSchema;
+import io.spillway.cluster.directory.container.transaction.Header;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
 

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.spillway.cluster.api.account.Usage;
+import io.spillway.cluster.directory.container.transaction.Header;
 import io.spillway.cluster.directory.sqlite.LoggedFile;
 
 /**

@@ -1,7 +1,8 @@
 package io.spillway.cluster.directory.sqlite;
 
-import io.spillway.cluster.api.file.FileTrees;
 import java.io.IOException;
+
+import io.spillway.cluster.api.file.FileTrees;
 
 /**
  * The volume failed a read, a write or a sync. What was written before is in doubt (a repeated sync may report success

@@ -34,13 +34,14 @@ import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.StreamCommand;
 import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.UpkeepCommand;
-import io.spillway.cluster.directory.container.backup.AvailableVolumes;
+import io.spillway.cluster.directory.Writes;
 import io.spillway.cluster.directory.container.backup.BackupIncrement;
-import io.spillway.cluster.directory.container.backup.ContainerRestore;
 import io.spillway.cluster.directory.container.backup.InlineBodies;
+import io.spillway.cluster.directory.container.location.AvailableVolumes;
 import io.spillway.cluster.directory.container.location.GarbageTable;
 import io.spillway.cluster.directory.container.location.PackTable;
-import io.spillway.cluster.directory.Writes;
+import io.spillway.cluster.directory.container.restore.ContainerRestore;
+import io.spillway.cluster.directory.container.schema.ContainerSchema;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.DirectoryCounters;
 import io.spillway.cluster.directory.sqlite.Table;
@@ -220,15 +221,16 @@ class BatchCommandsTest {
     @Test
     void aJournalThatAnOldEntryStartsContinuesNoBackup() {
         try (var replayed = new BatchedBucket(folder.resolve("replayed.db"), FormatLevel.V25)) {
-            assertThat(BackupIncrement.isTracked(replayed.file)).isFalse();
+            assertThat(BackupIncrement.isTracked(replayed.file.logged())).isFalse();
             long oldBackup = replayed.time.toEpochMilli();
             replayed.level = FormatLevel.V26;
             replayed.time = replayed.time.plusSeconds(1);
 
             replayed.apply(new UpkeepCommand.StartJournal(REF));
 
-            assertThat(BackupIncrement.isTracked(replayed.file)).isTrue();
-            assertThat(BackupIncrement.write(replayed.file, oldBackup, folder.resolve("increment.db"), Long.MAX_VALUE,
+            assertThat(BackupIncrement.isTracked(replayed.file.logged())).isTrue();
+            assertThat(BackupIncrement.write(replayed.file.logged(), oldBackup, folder.resolve("increment.db"),
+                    Long.MAX_VALUE,
                     new InlineObjects.None())).isFalse();
         }
     }
@@ -246,13 +248,13 @@ class BatchCommandsTest {
     void movingAWholeBucketEndsItsJournalAndTheNextBackupIsFull() {
         long mark = NOW.toEpochMilli();
         bucket.tiered("few", 10);
-        assertThat(BackupIncrement.write(bucket.file, mark, folder.resolve("first"), Long.MAX_VALUE,
+        assertThat(BackupIncrement.write(bucket.file.logged(), mark, folder.resolve("first"), Long.MAX_VALUE,
                 new InlineObjects.All())).isTrue();
 
         bucket.tiered("many", 1500);
 
         assertThat(rows(bucket, "journal")).hasSize(1);
-        assertThat(BackupIncrement.write(bucket.file, mark + 1, folder.resolve("second"), Long.MAX_VALUE,
+        assertThat(BackupIncrement.write(bucket.file.logged(), mark + 1, folder.resolve("second"), Long.MAX_VALUE,
                 new InlineObjects.All())).isFalse();
     }
 
@@ -272,7 +274,8 @@ class BatchCommandsTest {
                 (version, _) -> version.metadata().containsValue("a1") && version.reads().isPresent(), _ -> NOW);
         Path increment = folder.resolve("increment");
 
-        assertThat(BackupIncrement.write(bucket.file, bucket.time.toEpochMilli(), increment, Long.MAX_VALUE, hold))
+        assertThat(BackupIncrement.write(bucket.file.logged(), bucket.time.toEpochMilli(), increment, Long.MAX_VALUE,
+                hold))
                 .isTrue();
         InlineBodies.stripFromBackup(increment, hold, FormatLevel.NEWEST);
 

@@ -19,6 +19,7 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Generation;
@@ -38,11 +39,11 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.UpkeepCommand;
 import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.directory.Writes;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.location.GarbageTable;
-import io.spillway.cluster.directory.Writes;
-import io.spillway.cluster.api.state.LogPosition;
+import io.spillway.cluster.directory.container.schema.ContainerSchema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -22,15 +22,19 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.CandidateFilter;
 import io.spillway.cluster.directory.FileCommand.CreateFile;
 import io.spillway.cluster.directory.command.RemoteCalls;
 import io.spillway.cluster.directory.container.policy.CandidateWalk;
 import io.spillway.cluster.directory.container.policy.FolderScan;
+import io.spillway.cluster.directory.container.schema.ContainerSchema;
+import io.spillway.cluster.directory.container.transaction.Header;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 import io.spillway.cluster.directory.container.version.VersionLock;
 import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.api.state.LogPosition;
+import io.spillway.cluster.directory.container.versioning.VersionWriter;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.ElapsedFact;
@@ -91,14 +95,13 @@ class CandidateWalkTest {
                             new ClusterId(new UUID(0, 1))),
                     new LogPosition(1, 0), 0);
             Transaction tx = new Transaction(made, Header.load(made), 0);
-            rows.forEach((key, facts) -> new VersionRow(key.utf8(), new byte[16],
+            rows.forEach((key, facts) -> VersionWriter.insert(tx, new VersionRow(key.utf8(), new byte[16],
                     facts.sizeKnown().orElseThrow(), facts.createdKnown().orElseThrow().toEpochMilli(),
                     millis(Optional.ofNullable(facts.lastRead())),
                     null, null,
                     new VersionRow.Value("e", "single", new byte[32], 1, 1, false, 0, 0, VersionRow.Placement.LOCAL,
                             null, null, VersionLock.NONE, new Tags(Optional.ofNullable(facts.tags()).orElse(Map.of()))),
-                    VersionRow.RowTable.CURRENT)
-                    .insert(tx));
+                    VersionRow.RowTable.CURRENT)));
         });
         file = ContainerFile.open(path, REF);
     }

@@ -11,10 +11,10 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
 import io.spillway.cluster.directory.FileCommand.CreateFile;
-import io.spillway.cluster.directory.container.backup.ContainerRestore;
-import io.spillway.cluster.api.state.LogPosition;
+import io.spillway.cluster.directory.container.restore.ContainerRestore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

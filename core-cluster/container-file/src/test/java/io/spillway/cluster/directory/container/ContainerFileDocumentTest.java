@@ -6,7 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-import io.spillway.cluster.directory.container.backup.BackupJournal;
+import io.spillway.cluster.directory.container.schema.ContainerSchema;
+import io.spillway.cluster.directory.container.schema.Migrations;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,7 +27,7 @@ class ContainerFileDocumentTest {
                                 ContainerSchema.FORMAT.migrations().stream()
                                         .flatMap(migration -> migration.statements().stream()))
                         .filter(statement -> !statement.startsWith("DROP TRIGGER")
-                                && !BackupJournal.stop().contains(statement))
+                                && !Migrations.stopJournal().contains(statement))
                         .map(ContainerFileDocumentTest::spaced).toList());
         assertThat(text).contains("0x%08X".formatted(ContainerSchema.FORMAT.applicationId()),
                 "Format " + ContainerSchema.FORMAT.newest());

@@ -44,6 +44,7 @@ import io.spillway.cluster.api.object.ObjectReader.VersionListing;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.directory.BlockCrcs;
@@ -72,7 +73,7 @@ import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.backup.BackupIncrement;
-import io.spillway.cluster.api.state.LogPosition;
+import io.spillway.cluster.directory.container.schema.ContainerSchema;
 import io.spillway.cluster.directory.sqlite.Database;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -155,7 +156,7 @@ class ContainerModelTest {
             file.logged().copyTo(replica, () -> true);
             file.close();
             file = ContainerFile.open(replica, REF);
-            assertThat(BackupIncrement.write(file, BackupIncrement.markOf(merged), next, Long.MAX_VALUE,
+            assertThat(BackupIncrement.write(file.logged(), BackupIncrement.markOf(merged), next, Long.MAX_VALUE,
                     new InlineObjects.None())).isTrue();
             BackupIncrement.apply(merged, next);
         }
@@ -182,12 +183,13 @@ class ContainerModelTest {
             file.apply(new LogPosition(last.term(), last.index() + 1 + i), List.of(new Operation(
                     new OperationId("d".repeat(31) + i), Instant.ofEpochMilli(mark).plusSeconds(1 + i), commands.get(i))
                     .withLevel(FormatLevel.V27)));
-            assertThat(BackupIncrement.write(file, mark, next, Long.MAX_VALUE, new InlineObjects.None())).isFalse();
+            assertThat(BackupIncrement.write(file.logged(), mark, next, Long.MAX_VALUE, new InlineObjects.None()))
+                    .isFalse();
             if (i == 1) {
                 file.copyTo(merged, Long.MAX_VALUE, new InlineObjects.None());
             }
         }
-        assertThat(BackupIncrement.write(file, BackupIncrement.markOf(merged), next, Long.MAX_VALUE,
+        assertThat(BackupIncrement.write(file.logged(), BackupIncrement.markOf(merged), next, Long.MAX_VALUE,
                 new InlineObjects.None())).isTrue();
         BackupIncrement.apply(merged, next);
         file.copyTo(next, Long.MAX_VALUE, new InlineObjects.None());
@@ -202,10 +204,11 @@ class ContainerModelTest {
             file.apply(new LogPosition(last.term(), last.index() + i),
                     List.of(new Operation(new OperationId("e".repeat(31) + i),
                             Instant.ofEpochMilli(mark).plusSeconds(i), new UpkeepCommand.StartJournal(REF))));
-            assertThat(BackupIncrement.isTracked(file)).as("stopped, then started again").isEqualTo(i == 2);
+            assertThat(BackupIncrement.isTracked(file.logged())).as("stopped, then started again").isEqualTo(i == 2);
         }
         assertThat(
-                BackupIncrement.write(file, mark, folder.resolve("stale.db"), Long.MAX_VALUE, new InlineObjects.None()))
+                BackupIncrement.write(file.logged(), mark, folder.resolve("stale.db"), Long.MAX_VALUE,
+                        new InlineObjects.None()))
                 .isFalse();
     }
 

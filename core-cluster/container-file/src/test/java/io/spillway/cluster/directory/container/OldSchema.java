@@ -35,7 +35,8 @@ public final class OldSchema {
             }
             // Level 24 drops an index of the namespace.
             if (version == format.base()) {
-                format.schema().stream().filter(sql -> sql.startsWith("CREATE INDEX usage_account")).forEach(file::execute);
+                format.schema().stream().filter(sql -> sql.startsWith("CREATE INDEX usage_account"))
+                        .forEach(file::execute);
             }
             file.execute("PRAGMA user_version=" + version);
         }

@@ -9,12 +9,16 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.TieringCommand;
+import io.spillway.cluster.directory.Writes;
+import io.spillway.cluster.directory.container.expiry.ExpiryCommands;
 import io.spillway.cluster.directory.container.history.HistoryBatches;
 import io.spillway.cluster.directory.container.location.GarbageTable;
-import io.spillway.cluster.directory.container.policy.ExpiredTable;
+import io.spillway.cluster.directory.container.transaction.Header;
+import io.spillway.cluster.directory.container.transaction.Transaction;
+import io.spillway.cluster.directory.container.version.ExpiredTable;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionTable;
-import io.spillway.cluster.directory.Writes;
+import io.spillway.cluster.directory.container.versioning.VersionRetirement;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,7 +39,7 @@ class ReplicaPurgeTest {
                 long time = NOW.toEpochMilli();
                 for (VersionRow version : VersionTable.listAfter(file, new byte[0], new byte[0], 520)) {
                     time += HOUR;
-                    HistoryBatches.setAside(new Transaction(file, header, time), version, 0);
+                    VersionRetirement.setAside(new Transaction(file, header, time), version, 0);
                 }
                 var tx = new Transaction(file, header, time);
 
@@ -53,7 +57,7 @@ class ReplicaPurgeTest {
         List<GarbageNote> due = GarbageTable.listDue(tx.file(), tx.now(), tx.now(), Optional.empty(), 1000).stream()
                 .filter(GarbageNote.ExpiredVersions.class::isInstance).toList();
         due.forEach(
-                note -> ExpiredTable.purgeBatch(tx, new TieringCommand.RemoveExpired(REF, note.id(), Writes.GRACES)));
+                note -> ExpiryCommands.purgeBatch(tx, new TieringCommand.RemoveExpired(REF, note.id(), Writes.GRACES)));
         return due.size();
     }
 }

@@ -12,10 +12,10 @@ import io.spillway.cluster.api.transition.TierTotals;
 import io.spillway.cluster.directory.ObjectCommand.CommitObject;
 import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.UpkeepCommand;
-import io.spillway.cluster.directory.container.move.SetAsideTotals;
+import io.spillway.cluster.directory.Writes;
+import io.spillway.cluster.directory.container.intent.SetAsideTotals;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionTable;
-import io.spillway.cluster.directory.Writes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -42,9 +42,9 @@ import io.spillway.cluster.directory.PastVersions;
 import io.spillway.cluster.directory.UpkeepCommand.CorrectUsage;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.container.ContainerReads;
+import io.spillway.cluster.directory.container.maintenance.LockedWalk;
+import io.spillway.cluster.directory.container.setting.BucketVersioning;
 import io.spillway.cluster.directory.container.setting.ContainerSettings;
-import io.spillway.cluster.directory.container.version.LedgerEntries;
-import io.spillway.cluster.directory.container.version.LockedWalk;
 import io.spillway.cluster.directory.engine.adapter.DirectoryMetachunks;
 import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import io.spillway.policy.lifecycle.Deadlines;
@@ -99,7 +99,8 @@ public abstract sealed class BucketQueries extends RootQueries permits Directory
         for (ContainerEntry container : containersOf(account)) {
             LockedWalk walk = new LockedWalk(router.time().now(), router.time().passed());
             boolean locks = objectLockSettings(container.ref()).isPresent()
-                    || router.read(container.ref(), ContainerReads::documents).containsKey(LedgerEntries.DOCUMENT);
+                    || router.read(container.ref(), ContainerReads::documents)
+                            .containsKey(BucketVersioning.LEDGER_DOCUMENT);
             while (locks && !walk.isOver()) {
                 Optional<ObjectKey> locked = router.read(container.ref(), reads -> reads.locked(walk));
                 if (locked.isPresent()) {

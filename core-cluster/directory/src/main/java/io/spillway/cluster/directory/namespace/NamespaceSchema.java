@@ -3,7 +3,7 @@ package io.spillway.cluster.directory.namespace;
 import java.util.List;
 
 import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.directory.container.OperationTable;
+import io.spillway.cluster.directory.container.schema.ContainerSchema;
 import io.spillway.cluster.directory.sqlite.FileFormat;
 
 /**
@@ -77,7 +77,7 @@ public final class NamespaceSchema {
                     CREATE TABLE policy_run (
                       name TEXT NOT NULL, number INTEGER NOT NULL, open INTEGER NOT NULL, value BLOB NOT NULL,
                       PRIMARY KEY (name, number)) STRICT""",
-            OperationTable.SCHEMA),
+            ContainerSchema.OPERATION_TABLE),
             List.of(new FileFormat.Migration(FormatLevel.V24, List.of(AccountTotals.MIGRATION_SQL)),
                     new FileFormat.Migration(FormatLevel.V25, List.of("ALTER TABLE usage ADD counted_after INTEGER")),
                     new FileFormat.Migration(FormatLevel.V26, List.of()),

@@ -10,13 +10,13 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.file.FileTrees;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.NamespaceCommand.Count;
 import io.spillway.cluster.directory.container.ContainerFiles;
-import io.spillway.cluster.directory.container.backup.ContainerImport;
+import io.spillway.cluster.directory.container.restore.ContainerImport;
 import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.directory.namespace.NamespaceRestore;
-import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /** Builds a directory offline from imported files. The node's first start begins its log. */

@@ -24,7 +24,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.restore.RebuildResult.Finding;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.Section;
-import io.spillway.cluster.directory.container.backup.ContainerRestore.BackupSummary;
+import io.spillway.cluster.directory.container.restore.ContainerRestore.BackupSummary;
 import io.spillway.cluster.directory.namespace.NamespaceRestore;
 import io.spillway.cluster.directory.sqlite.Database;
 

@@ -18,8 +18,8 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.restore.RebuildResult.Finding;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry.State;
-import io.spillway.cluster.directory.container.backup.ContainerRestore.BackupSummary;
-import io.spillway.cluster.directory.container.backup.ContainerRestore.Fate;
+import io.spillway.cluster.directory.container.restore.ContainerRestore.BackupSummary;
+import io.spillway.cluster.directory.container.restore.ContainerRestore.Fate;
 import io.spillway.cluster.directory.namespace.NamespaceRestore;
 
 /**

@@ -17,11 +17,11 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjectListener;
 import io.spillway.cluster.api.restore.RebuildResult;
-import io.spillway.cluster.directory.container.backup.AvailableVolumes;
-import io.spillway.cluster.directory.container.backup.ContainerRestore.BackupSummary;
-import io.spillway.cluster.directory.container.backup.ContainerRestore.Fate;
-import io.spillway.cluster.directory.container.backup.ContainerRestore.RestoreResult;
-import io.spillway.cluster.directory.container.backup.ContainerSurvey;
+import io.spillway.cluster.directory.container.location.AvailableVolumes;
+import io.spillway.cluster.directory.container.restore.ContainerRestore.BackupSummary;
+import io.spillway.cluster.directory.container.restore.ContainerRestore.Fate;
+import io.spillway.cluster.directory.container.restore.ContainerRestore.RestoreResult;
+import io.spillway.cluster.directory.container.restore.ContainerSurvey;
 
 /** Accumulates the report of a rebuild, file by file. */
 final class RebuildTally {

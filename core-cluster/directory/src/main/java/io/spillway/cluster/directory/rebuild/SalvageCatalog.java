@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.directory.command.Cbor;
-import io.spillway.cluster.directory.container.backup.BackupContents;
+import io.spillway.cluster.directory.container.restore.BackupContents;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.FileFormat;
 

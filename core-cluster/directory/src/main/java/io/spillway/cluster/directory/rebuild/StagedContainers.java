@@ -23,10 +23,10 @@ import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableBackupException;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.container.backup.BackupIncrement;
-import io.spillway.cluster.directory.container.backup.ContainerRestore;
-import io.spillway.cluster.directory.container.backup.ContainerRestore.BackupSummary;
 import io.spillway.cluster.directory.container.backup.InlineBodies;
 import io.spillway.cluster.directory.container.backup.MissingBodies;
+import io.spillway.cluster.directory.container.restore.ContainerRestore;
+import io.spillway.cluster.directory.container.restore.ContainerRestore.BackupSummary;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;
 
 /** The container files that a restore has made from backups, in a folder that no node reads. */

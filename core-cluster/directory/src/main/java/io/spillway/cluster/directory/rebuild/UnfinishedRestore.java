@@ -31,11 +31,11 @@ import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.container.UnfinishedBuckets;
-import io.spillway.cluster.directory.container.backup.AvailableVolumes;
-import io.spillway.cluster.directory.container.backup.ContainerRestore;
-import io.spillway.cluster.directory.container.backup.ContainerRestore.Fate;
-import io.spillway.cluster.directory.container.backup.ContainerRestore.RestoreOptions;
-import io.spillway.cluster.directory.container.backup.ContainerRestore.RestoreResult;
+import io.spillway.cluster.directory.container.location.AvailableVolumes;
+import io.spillway.cluster.directory.container.restore.ContainerRestore;
+import io.spillway.cluster.directory.container.restore.ContainerRestore.Fate;
+import io.spillway.cluster.directory.container.restore.ContainerRestore.RestoreOptions;
+import io.spillway.cluster.directory.container.restore.ContainerRestore.RestoreResult;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 
 /**

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.directory.container.ContainerReads;
-import io.spillway.cluster.directory.container.location.PackedWalk;
+import io.spillway.cluster.directory.container.maintenance.PackedWalk;
 import io.spillway.cluster.directory.engine.routing.LeaderCalls;
 import io.spillway.cluster.directory.engine.routing.NodeCalls;
 import io.spillway.cluster.directory.group.WorkQueries;

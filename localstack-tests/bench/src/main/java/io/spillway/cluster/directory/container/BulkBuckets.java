@@ -16,6 +16,8 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.FileCommand;
+import io.spillway.cluster.directory.container.schema.ContainerSchema;
+import io.spillway.cluster.directory.container.transaction.Header;
 import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.directory.namespace.NamespaceRestore;
 import io.spillway.cluster.directory.sqlite.Database;

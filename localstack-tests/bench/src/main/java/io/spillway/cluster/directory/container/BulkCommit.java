@@ -18,14 +18,19 @@ import io.spillway.cluster.directory.ObjectCommand.CommitObject;
 import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.TieringCommand.PlanIntents;
 import io.spillway.cluster.directory.command.Operation;
+import io.spillway.cluster.directory.container.intent.IntentTable;
 import io.spillway.cluster.directory.container.location.MetachunkTable;
 import io.spillway.cluster.directory.container.location.MetachunkTable.Extent;
-import io.spillway.cluster.directory.container.move.IntentTable;
-import io.spillway.cluster.directory.container.policy.ReadTable;
-import io.spillway.cluster.directory.container.version.NoncurrentTable;
-import io.spillway.cluster.directory.container.version.ObjectCommands;
+import io.spillway.cluster.directory.container.location.WriteTable;
+import io.spillway.cluster.directory.container.object.ObjectCommands;
+import io.spillway.cluster.directory.container.policy.ReadCommands;
+import io.spillway.cluster.directory.container.schema.ContainerSchema;
+import io.spillway.cluster.directory.container.schema.Ids;
+import io.spillway.cluster.directory.container.transaction.Header;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 import io.spillway.cluster.directory.container.version.VersionTable;
-import io.spillway.cluster.directory.container.version.WriteTable;
+import io.spillway.cluster.directory.container.versioning.VersionRetirement;
+import io.spillway.cluster.directory.container.versioning.VersionWriter;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**
@@ -90,7 +95,7 @@ public final class BulkCommit {
             case CommitObject commit -> commit(database, header, commit);
             case PlanIntents plans -> plan(new Transaction(database, header, header.lastOperationMillis), plans);
             case TieringCommand.CountReads reads ->
-                ReadTable.countReads(new Transaction(database, header, header.lastOperationMillis), reads);
+                ReadCommands.countReads(new Transaction(database, header, header.lastOperationMillis), reads);
             default -> throw new IllegalArgumentException("not to be written in bulk: " + operation);
         }
     }
@@ -114,12 +119,13 @@ public final class BulkCommit {
             WriteTable.commit(tx, write, files);
         }
         if (header.versioning != Versioning.OFF) {
-            NoncurrentTable.supersede(tx, commit.head().key(),
+            VersionRetirement.supersede(tx, commit.head().key(),
                     VersionTable.findRow(database, commit.head().key(), null), commit.graces());
         }
         List<byte[]> blocks = commit.metachunks().stream().map(each -> each.blocks().bytes()).toList();
-        var _ = VersionTable.insert(tx, version, commit.head(), ObjectCommands.digestOfBlocks(blocks), blocks.size(),
-                Optional.empty());
+        var _ = VersionWriter.insertNew(tx, version, commit.head(), ObjectCommands.digestOfBlocks(blocks),
+                blocks.size(),
+                Optional.empty(), Optional.empty());
         // The version's stamp is the number of the change that comes with it.
         header.lastChange++;
     }

@@ -7,10 +7,9 @@ import java.util.Set;
 
 import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableBackupException;
 import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
-import io.spillway.cluster.directory.container.ContainerFile;
-import io.spillway.cluster.directory.container.ContainerSchema;
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.location.ReverseDirectoryTable;
+import io.spillway.cluster.directory.container.schema.ContainerSchema;
+import io.spillway.cluster.directory.container.schema.Migrations;
+import io.spillway.cluster.directory.container.transaction.Header;
 import io.spillway.cluster.directory.sqlite.ConstraintViolationException;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -25,8 +24,8 @@ public final class BackupIncrement {
 
     private BackupIncrement() {}
 
-    public static boolean isTracked(ContainerFile container) {
-        return container.logged().read(BackupJournal::isRunning);
+    public static boolean isTracked(LoggedFile file) {
+        return file.read(BackupJournal::isRunning);
     }
 
     /**
@@ -34,9 +33,9 @@ public final class BackupIncrement {
      *
      * @return false if the journal does not cover the mark; the file is useless then
      */
-    public static boolean write(ContainerFile container, long mark, Path increment, long maxBytes,
+    public static boolean write(LoggedFile file, long mark, Path increment, long maxBytes,
             InlineObjects inline) {
-        LoggedFile file = container.logged();
+
         Optional<Long> start = file.read(database -> BackupJournal.lastBefore(database, mark));
         if (start.isEmpty()) {
             return false;
@@ -133,7 +132,7 @@ public final class BackupIncrement {
                 file.execute("INSERT INTO main.%1$s SELECT * FROM increment.%1$s".formatted(table.name()));
             }
             MissingBodies.mergeNotes(file);
-            file.execute(ReverseDirectoryTable.NEEDS_FILL.formatted("main"));
+            file.execute(Migrations.REVERSE_DIRECTORY_NEEDS_FILL.formatted("main"));
             file.update("COMMIT");
         } catch (DamagedFileException | ConstraintViolationException e) {
             throw new UnusableBackupException(String.valueOf(e.getMessage()), e);

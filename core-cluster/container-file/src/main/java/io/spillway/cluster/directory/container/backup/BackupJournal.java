@@ -1,13 +1,12 @@
 package io.spillway.cluster.directory.container.backup;
 
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.container.ReplayRule;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.history.ProtectionRow;
+import io.spillway.cluster.directory.container.schema.Migrations;
+import io.spillway.cluster.directory.container.transaction.ProtectionRow;
+import io.spillway.cluster.directory.container.transaction.ReplayRule;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**
@@ -20,10 +19,6 @@ import io.spillway.cluster.directory.sqlite.Database;
  * has to drop the triggers and empty the journal.
  */
 public final class BackupJournal {
-    public static final String SCHEMA = """
-            CREATE TABLE journal (
-              id INTEGER PRIMARY KEY, time INTEGER NOT NULL, tbl TEXT NOT NULL, k1 ANY, k2 ANY, k3 ANY) STRICT""";
-
     /** An object has about this many rows. With more journal entries per object, a full backup is cheaper. */
     private static final long ENTRIES_PER_OBJECT = 4;
     private static final long SPARE_ENTRIES = 100_000;
@@ -34,29 +29,12 @@ public final class BackupJournal {
     /** A journal with fewer entries takes less than a MiB, and is not worth stopping. */
     private static final long MIN_ENTRIES_TO_STOP = 15_000;
 
-    /** The table name in the last entry of a journal whose triggers are gone. */
-    private static final String STOPPED_MARKER = "-";
-
-    private static final List<String> TABLES_OF_LEVEL_24 = List.of("attributes", "body", "brake", "carried", "cohort",
-            "divergent", "epoch", "expired", "expiry", "file_time", "fill", "follower", "former", "garbage", "handoff",
-            "intent", "late", "lifecycle", "metachunk", "notification", "pack", "part", "proof", "renamed", "review",
-            "setting", "stream", "tag", "upload", "version", "write");
-
     private BackupJournal() {}
-
-    /** Returns the statements by which a migration stops the journal, whose triggers know none of its tables. */
-    public static List<String> stop(String... tablesSinceLevel24) {
-        Stream<String> drops = Stream.concat(TABLES_OF_LEVEL_24.stream(), Stream.of(tablesSinceLevel24))
-                .flatMap(table -> Stream.of("insert", "delete", "update", "rekey")
-                        .map(event -> "DROP TRIGGER IF EXISTS journal_" + table + "_" + event));
-        return Stream.concat(drops, Stream.of("INSERT INTO journal SELECT NULL, log_time, '" + STOPPED_MARKER
-                + "', 0, 0, 0 FROM container WHERE EXISTS (SELECT 1 FROM journal)")).toList();
-    }
 
     static boolean isRunning(Database file) {
         return file
                 .queryFirst("SELECT tbl FROM journal ORDER BY id DESC LIMIT 1",
-                        row -> !row.text(1).equals(STOPPED_MARKER))
+                        row -> !row.text(1).equals(Migrations.JOURNAL_STOPPED_MARKER))
                 .orElse(false);
     }
 
@@ -122,7 +100,8 @@ public final class BackupJournal {
                 .queryAll("SELECT name FROM sqlite_schema WHERE type='trigger' AND name GLOB 'journal_*'",
                         row -> row.text(1))
                 .forEach(trigger -> tx.file().execute("DROP TRIGGER main." + trigger));
-        tx.file().update("INSERT INTO journal VALUES (?,?,?,0,0,0)", last + 1, tx.now(), STOPPED_MARKER);
+        tx.file().update("INSERT INTO journal VALUES (?,?,?,0,0,0)", last + 1, tx.now(),
+                Migrations.JOURNAL_STOPPED_MARKER);
     }
 
     /** The last entry that is older than the mark; empty if the journal does not cover it. Ids have no gaps. */

@@ -11,10 +11,10 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.UpkeepCommand.RecordBackup;
 import io.spillway.cluster.directory.command.Cbor;
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.history.ProtectionRow;
 import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.transaction.Header;
+import io.spillway.cluster.directory.container.transaction.ProtectionRow;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 
 /**
  * Tracks the newest backup in each target, in the container's header. The caller that replaces a backup deletes the old
@@ -59,7 +59,7 @@ public final class Backups {
     }
 
     /** A restored file has no journal, so it continues no chain. */
-    static void recordRestore(Header header, RemoteObject backup) {
+    public static void recordRestore(Header header, RemoteObject backup) {
         header.backup = Cbor.encodeList(
                 of(header).stream().map(
                         each -> new Recorded(each.object, each.sequence, each.owed, Optional.empty(), Optional.empty()))

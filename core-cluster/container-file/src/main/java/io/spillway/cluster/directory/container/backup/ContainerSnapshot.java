@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
-import io.spillway.cluster.directory.container.ContainerSchema;
-import io.spillway.cluster.directory.container.location.ReverseDirectoryTable;
+import io.spillway.cluster.directory.container.schema.ContainerSchema;
+import io.spillway.cluster.directory.container.schema.Migrations;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.LoggedFile;
 import io.spillway.cluster.directory.sqlite.OnlineCopy;
@@ -54,7 +54,7 @@ public final class ContainerSnapshot implements OnlineCopy.Content {
     public static void write(LoggedFile file, Path copy, long maxBytes, InlineObjects inline) {
         OnlineCopy.write(file, copy, new ContainerSnapshot(inline), maxBytes, () -> true);
         try (Database written = Database.open(copy, ContainerSchema.FORMAT)) {
-            written.execute(ReverseDirectoryTable.NEEDS_FILL.formatted("main"));
+            written.execute(Migrations.REVERSE_DIRECTORY_NEEDS_FILL.formatted("main"));
         }
         Database.sync(copy);
         Database.syncFolderOf(copy);

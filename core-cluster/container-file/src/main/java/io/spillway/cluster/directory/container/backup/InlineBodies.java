@@ -13,14 +13,15 @@ import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
-import io.spillway.cluster.directory.container.ContainerSchema;
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.history.ProtectionRow;
+import io.spillway.cluster.directory.container.location.MetachunkRow;
 import io.spillway.cluster.directory.container.location.MetachunkTable;
 import io.spillway.cluster.directory.container.location.VerificationTable;
 import io.spillway.cluster.directory.container.policy.CandidatePage;
-import io.spillway.cluster.directory.container.policy.ExpiredTable;
+import io.spillway.cluster.directory.container.schema.ContainerSchema;
+import io.spillway.cluster.directory.container.transaction.Header;
+import io.spillway.cluster.directory.container.transaction.ProtectionRow;
+import io.spillway.cluster.directory.container.transaction.Transaction;
+import io.spillway.cluster.directory.container.version.ExpiredTable;
 import io.spillway.cluster.directory.container.version.NoncurrentTable;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionTable;
@@ -68,7 +69,7 @@ public final class InlineBodies {
      */
     public static void journalAgain(Transaction tx, VersionRow version) {
 
-        for (MetachunkTable.MetachunkRow row : MetachunkTable.rowsOfOwner(tx.file(), version.rawId())) {
+        for (MetachunkRow row : MetachunkTable.rowsOfOwner(tx.file(), version.rawId())) {
             if (row.body() != null) {
                 tx.file().update("UPDATE body SET bytes=bytes WHERE id=?", row.body());
                 row.replace(tx, row);

@@ -7,8 +7,8 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
-import io.spillway.cluster.directory.container.ContainerSchema;
-import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.schema.ContainerSchema;
+import io.spillway.cluster.directory.container.transaction.Header;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**

@@ -11,7 +11,7 @@ import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.directory.ClockFault;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.SectionHistory.Minute;
-import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /** Counts overwrites and deletes by minute and access key, and remembers the wave of them that awaits an operator. */
@@ -21,7 +21,7 @@ public final class HistoryActivity {
 
     private HistoryActivity() {}
 
-    static void recordChanges(Transaction tx, int overwrites, int deletes) {
+    public static void recordChanges(Transaction tx, int overwrites, int deletes) {
         long time = tx.commitTime();
         add(tx, new Minute(time / MINUTE_MILLIS, tx.origin().by(), time, overwrites, deletes));
     }
@@ -38,7 +38,7 @@ public final class HistoryActivity {
     }
 
     /** Changes before and after the last settlement are summed separately, even within one period. */
-    static List<History.Activity> byPeriod(Database file, Instant from, Duration step) {
+    public static List<History.Activity> byPeriod(Database file, Instant from, Duration step) {
         return file.queryAll("""
                 SELECT minute/?1*?1, substr(origin, 1, instr(origin || char(10), char(10)) - 1), min(first),
                   sum(overwrites), sum(deletes)
@@ -94,16 +94,13 @@ public final class HistoryActivity {
         return new Outcome.Done();
     }
 
-    public static Outcome settleWave(Transaction tx) {
-        long time = Math.max(tx.commitTime(), HistoryLog.lastTime(tx.file()));
+    public static void settleWave(Transaction tx) {
+        long time = Math.max(tx.commitTime(), HistoryTable.lastTime(tx.file()));
         WAVES.put(tx, 0, new History.Waves(Optional.empty(), Instant.ofEpochMilli(time)));
         // A suffix closes this minute's rows, so that a continuing attack is counted in new rows.
         tx.file().update("""
                 UPDATE OR IGNORE history_activity SET origin=origin || char(10) || first
                 WHERE minute>=? AND instr(origin, char(10))=0""", time / MINUTE_MILLIS);
-        if (tx.header().isInUse()) {
-            tx.recordSettings();
-        }
-        return new Outcome.Done();
+
     }
 }

@@ -7,27 +7,19 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.history.History;
-import io.spillway.cluster.api.history.ProtectionQueue;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.directory.ClockFault;
-import io.spillway.cluster.directory.ContainerCommand.Graces;
-import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.SectionHistory;
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.ReplayRule;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.backup.AvailableVolumes;
+import io.spillway.cluster.directory.container.location.AvailableVolumes;
 import io.spillway.cluster.directory.container.location.GarbageTable;
 import io.spillway.cluster.directory.container.location.MetachunkTable;
-import io.spillway.cluster.directory.container.move.IntentTable;
-import io.spillway.cluster.directory.container.policy.CandidatePage;
-import io.spillway.cluster.directory.container.policy.ExpiredTable;
-import io.spillway.cluster.directory.container.policy.ExpiryBatchTable;
-import io.spillway.cluster.directory.container.site.ReplicatedHistory;
+import io.spillway.cluster.directory.container.transaction.Header;
+import io.spillway.cluster.directory.container.transaction.ProtectionRow;
+import io.spillway.cluster.directory.container.transaction.Transaction;
+import io.spillway.cluster.directory.container.version.ExpiredTable;
+import io.spillway.cluster.directory.container.version.ExpiryBatchTable;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionRow.RowTable;
-import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 
@@ -37,18 +29,13 @@ import io.spillway.cluster.directory.sqlite.Row;
  * undelete ignore them.
  */
 public final class HistoryBatches {
-    public static final String SCHEMA = """
-            CREATE TABLE history_batch (
-              id INTEGER PRIMARY KEY, opened INTEGER NOT NULL, last INTEGER NOT NULL, until INTEGER NOT NULL,
-              versions INTEGER NOT NULL, bytes INTEGER NOT NULL, released INTEGER NOT NULL, crc INTEGER NOT NULL) \
-            STRICT""";
     /** The longest that a batch outlives its retention while the writes that replaced it lack a protection copy. */
     static final long MAX_DELAY = Duration.ofDays(7).toMillis();
     /** One command deletes a batch of this size in some tens of milliseconds. */
     private static final int MAX_VERSIONS = 256;
     private static final long BATCH_WINDOW_MILLIS = Duration.ofMinutes(1).toMillis();
     private static final long RETRY_MILLIS = Duration.ofMinutes(10).toMillis();
-    private static final int MAX_BATCHES_PER_PURGE = 500;
+    public static final int MAX_BATCHES_PER_PURGE = 500;
     /** The cut-off time of a replicated purge that is still in progress at this site. */
     private static final HistoryNotes<Long> PURGE_NOTES = new HistoryNotes<>("purging", Long.class);
 
@@ -93,36 +80,8 @@ public final class HistoryBatches {
                 : Optional.empty();
     }
 
-    /** Moves a version into the history or, if the bucket has none, deletes it permanently. */
-    public static void moveToHistoryOrRemove(Transaction tx, VersionRow version, Graces graces) {
-        if (ProtectionRow.isLoggingHistory(tx)) {
-            setAside(tx, version, 0);
-        } else {
-            VersionTable.remove(tx, version, graces);
-        }
-    }
-
-    /** Logs that a version was overwritten, and retires it. */
-    public static void retireOverwritten(Transaction tx, VersionRow version, Graces graces) {
-        HistoryLog.logOverwrite(tx, version);
-        moveToHistoryOrRemove(tx, version, graces);
-    }
-
-    /**
-     * Moves a version into the history.
-     *
-     * @param minRetentionMillis the minimum retention in milliseconds, even if the history is shorter
-     */
-    public static void setAside(Transaction tx, VersionRow version, long minRetentionMillis) {
-        setAside(tx, version, minRetentionMillis, tx.commitTime());
-    }
-
-    /** Sets a version aside as of the primary's last event, so that a purge there ends it here too. */
-    public static void setAsideReplica(Transaction tx, VersionRow version, SectionHistory sent) {
-        setAside(tx, version, 0, sent.latest());
-    }
-
-    private static void setAside(Transaction tx, VersionRow version, long minRetentionMillis, long now) {
+    /** Counts a version in the newest batch, or in a new one, and returns the ID of that batch. */
+    public static long addVersion(Transaction tx, VersionRow version, long minRetentionMillis, long now) {
         long until = tx.now() + Math.max(minRetentionMillis, ProtectionRow.of(tx).retentionAt(tx.safeTime()));
         Batch batch = tx.file().queryFirst("SELECT * FROM history_batch ORDER BY id DESC LIMIT 1", Batch::read)
                 .filter(open -> open.versions < MAX_VERSIONS && open.place == BatchLocation.LOCAL && open.until >= until
@@ -132,8 +91,7 @@ public final class HistoryBatches {
                         until + BATCH_WINDOW_MILLIS,
                         0, 0, BatchLocation.LOCAL));
         batch.withAddedVersions(now, 1, version.size()).store(tx);
-        version.delete(tx);
-        version.inTable(new RowTable.Expired(batch.id, RowTable.Kind.VERSION)).insert(tx);
+        return batch.id;
     }
 
     /** Subtracts a version that was restored from its batch's totals. */
@@ -191,21 +149,6 @@ public final class HistoryBatches {
         return adopted;
     }
 
-    public static Outcome purge(Transaction tx, HistoryCommand.PurgeHistory command) {
-        long before = Math.min(command.before().toEpochMilli(), tx.commitTime());
-        int ended = expireBefore(tx, before, MAX_BATCHES_PER_PURGE);
-        if (ended > 0 && !tx.replays(ReplayRule.PLAIN_HISTORY)) {
-            // A secondary's positions are the primary's, so it must not count a change of its own.
-            if (tx.header().state == Header.State.OPEN) {
-                ReplicatedHistory.notePurge(tx, before);
-                tx.recordSettings();
-            }
-        } else if (ended > 0 && tx.header().isInUse()) {
-            tx.recordSettings();
-        }
-        return new Outcome.Moved(ended + HistoryLog.trim(tx));
-    }
-
     /** Begins a purge that the primary site has made. The removal of each ended batch then ends another one. */
     public static void purgeReplica(Transaction tx, long before) {
         PURGE_NOTES.put(tx, 0, Math.max(before, PURGE_NOTES.find(tx.file(), 0).orElse(before)));
@@ -220,7 +163,7 @@ public final class HistoryBatches {
     }
 
     /** Hands the batches up to a time to the collector, and returns their number. */
-    private static int expireBefore(Transaction tx, long before, int limit) {
+    public static int expireBefore(Transaction tx, long before, int limit) {
         ProtectionRow.of(tx).withStart(before).store(tx);
         List<Long> ended = tx.file().queryAll("SELECT id FROM history_batch WHERE last<=? ORDER BY id LIMIT ?",
                 row -> row.number(1), before, limit);
@@ -253,15 +196,12 @@ public final class HistoryBatches {
         return file.queryFirst("SELECT opened FROM history_batch ORDER BY id LIMIT 1", row -> row.number(1));
     }
 
-    static Optional<ProtectionQueue.Batch> findUnreleasedBatch(Database file, Instant before) {
+    /** Returns the ID of the oldest batch whose local data can be released. */
+    public static Optional<Long> findUnreleasedBatch(Database file, Instant before) {
         return file.queryFirst("""
                 SELECT id FROM history_batch b WHERE released<>1 AND last<? AND NOT EXISTS (SELECT 1 FROM expired v
                 JOIN unprotected u ON u.version=v.version WHERE v.batch=b.id AND u.standing=0) ORDER BY id LIMIT 1""",
-                row -> row.number(1), before.toEpochMilli())
-                .map(id -> new ProtectionQueue.Batch(id, ExpiredTable.ofBatch(file, id).stream()
-                        .filter(row -> !row.isMarker())
-                        .map(row -> CandidatePage.toCandidate(file, row, IntentTable.hasOpen(file, row.version())))
-                        .toList()));
+                row -> row.number(1), before.toEpochMilli());
     }
 
     public static Outcome markReleased(Transaction tx, long id) {
@@ -287,7 +227,7 @@ public final class HistoryBatches {
         }
     }
 
-    static History.Amount sumWhere(Database file, String condition) {
+    public static History.Amount sumWhere(Database file, String condition) {
         return file
                 .queryFirst(
                         "SELECT coalesce(sum(versions),0), coalesce(sum(bytes),0) FROM history_batch WHERE "

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.directory.ClockFault;
-import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.container.ReplayRule;
-import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.transaction.ProtectionRow;
+import io.spillway.cluster.directory.container.transaction.ReplayRule;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**
@@ -41,7 +41,7 @@ public final class HistoryClock {
         if (tx.replays(ReplayRule.PLAIN_HISTORY)) {
             return time;
         }
-        long last = HistoryLog.lastTime(tx.file());
+        long last = HistoryTable.lastTime(tx.file());
         if (Math.max(last, ProtectionRow.of(tx).since()) > time + TOLERANCE_MILLIS) {
             correctClockFault(tx);
             last = time;
@@ -54,29 +54,19 @@ public final class HistoryClock {
         return Math.max(last, time);
     }
 
-    static boolean isAhead(Database file, ProtectionRow protection, long time) {
-        return protection.exists() && Math.max(HistoryLog.lastTime(file), protection.since()) > time + TOLERANCE_MILLIS;
-    }
-
-    /** Corrects a bucket that nobody writes to. It counts as a change, so that the bucket is backed up again. */
-    public static Outcome correctIfAhead(Transaction tx) {
-        if (isAhead(tx.file(), ProtectionRow.of(tx), tx.commitTime())) {
-            correctClockFault(tx);
-            if (tx.header().isInUse()) {
-                tx.recordSettings();
-            }
-        }
-        return new Outcome.Done();
+    public static boolean isAhead(Database file, ProtectionRow protection, long time) {
+        return protection.exists()
+                && Math.max(HistoryTable.lastTime(file), protection.since()) > time + TOLERANCE_MILLIS;
     }
 
     private static long lagAt(Transaction tx, long seq) {
         return LAG_NOTES.findAtOrBefore(tx.file(), seq).orElse(0L);
     }
 
-    private static void correctClockFault(Transaction tx) {
+    public static void correctClockFault(Transaction tx) {
         long time = tx.commitTime();
         long since = ProtectionRow.of(tx).since();
-        long wrongTo = Math.max(HistoryLog.lastTime(tx.file()), since);
+        long wrongTo = Math.max(HistoryTable.lastTime(tx.file()), since);
         long lag = time - tx.safeTime();
         // Another leader may have had another lag, so the step is bounded by what the log's own time shows. That time
         // runs at half speed, and is still ahead by half of the step at least.
@@ -84,14 +74,14 @@ public final class HistoryClock {
         long shift = Math.clamp(lagAt(tx, Long.MAX_VALUE) - lag, least, Math.max(least, 2 * (tx.now() - time)));
 
         long wrongFrom = since > time ? since : wrongTo;
-        Optional<HistoryLog.Event> event = HistoryLog.lastEventBefore(tx.file(), Long.MAX_VALUE);
+        Optional<HistoryTable.Event> event = HistoryTable.lastEventBefore(tx.file(), Long.MAX_VALUE);
         while (event.filter(each -> each.time() >= time
                 || (each.time() > time - CATCH_UP_FACTOR * shift && lagAt(tx, each.seq()) - lag >= shift / 2))
                 .isPresent()) {
             wrongFrom = Math.min(wrongFrom, event.get().time());
-            event = HistoryLog.lastEventBefore(tx.file(), event.get().seq());
+            event = HistoryTable.lastEventBefore(tx.file(), event.get().seq());
         }
-        long lastSound = Math.max(event.map(HistoryLog.Event::time).orElse(0L), since > time ? since - shift : since);
+        long lastSound = Math.max(event.map(HistoryTable.Event::time).orElse(0L), since > time ? since - shift : since);
         var fault = new ClockFault(tx.nextStamp(), wrongFrom, wrongTo, shift, Math.min(lastSound + 1, time - 1),
                 time - 1);
         correctTimes(tx, fault);
@@ -99,11 +89,11 @@ public final class HistoryClock {
     }
 
     private static void correctTimes(Transaction tx, ClockFault fault) {
-        long sound = HistoryLog.lastBefore(tx.file(), fault.wrongFrom());
-        List<HistoryLog.Event> page = HistoryLog.listAfter(tx.file(), sound, PAGE_SIZE);
+        long sound = HistoryTable.lastBefore(tx.file(), fault.wrongFrom());
+        List<HistoryTable.Event> page = HistoryTable.listAfter(tx.file(), sound, PAGE_SIZE);
         while (!page.isEmpty()) {
             page.forEach(event -> event.withTime(fault.correctTime(event.time())).store(tx));
-            page = HistoryLog.listAfter(tx.file(), page.getLast().seq(), PAGE_SIZE);
+            page = HistoryTable.listAfter(tx.file(), page.getLast().seq(), PAGE_SIZE);
         }
         LAG_NOTES.removeFrom(tx, sound + 1);
         ProtectionRow.of(tx).withCorrectedTimes(fault).store(tx);

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.directory.command.Cbor;
-import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 
@@ -13,17 +13,13 @@ import io.spillway.cluster.directory.sqlite.Row;
  * One kind of row in the table {@code history_note}, which holds what the history knows besides its events.
  */
 public record HistoryNotes<T>(String kind, Class<T> type) {
-    public static final String SCHEMA = """
-            CREATE TABLE history_note (
-              kind TEXT NOT NULL, id INTEGER NOT NULL, value BLOB NOT NULL, crc INTEGER NOT NULL,
-              PRIMARY KEY (kind, id)) STRICT, WITHOUT ROWID""";
 
     public Optional<T> find(Database file, long id) {
         return select(file, "id=?", id).stream().findFirst();
     }
 
     /** Returns the note with the highest ID up to the given one. */
-    Optional<T> findAtOrBefore(Database file, long id) {
+    public Optional<T> findAtOrBefore(Database file, long id) {
         return select(file, "id<=? ORDER BY id DESC LIMIT 1", id).stream().findFirst();
     }
 
@@ -31,11 +27,11 @@ public record HistoryNotes<T>(String kind, Class<T> type) {
         return select(file, "id>=? ORDER BY id", Long.MIN_VALUE);
     }
 
-    List<T> listAfter(Database file, long id, int limit) {
+    public List<T> listAfter(Database file, long id, int limit) {
         return select(file, "id>? ORDER BY id LIMIT " + limit, id);
     }
 
-    long count(Database file) {
+    public long count(Database file) {
         return file.queryFirst("SELECT count(*) FROM history_note WHERE kind=?", row -> row.number(1), kind)
                 .orElseThrow();
     }
@@ -57,7 +53,7 @@ public record HistoryNotes<T>(String kind, Class<T> type) {
         tx.file().updateChecked("REPLACE INTO history_note VALUES (?,?,?,?)", kind, id, Cbor.encode(note, type));
     }
 
-    void remove(Transaction tx, long id) {
+    public void remove(Transaction tx, long id) {
         tx.file().update("DELETE FROM history_note WHERE kind=? AND id=?", kind, id);
     }
 
@@ -66,7 +62,7 @@ public record HistoryNotes<T>(String kind, Class<T> type) {
     }
 
     /** Removes the notes up to an ID, except the last {@code kept} of them. */
-    void trim(Transaction tx, long id, int kept) {
+    public void trim(Transaction tx, long id, int kept) {
         tx.file().update("""
                 DELETE FROM history_note WHERE kind=?1 AND id<=(
                   SELECT id FROM history_note WHERE kind=?1 AND id<=?2 ORDER BY id DESC LIMIT 1 OFFSET ?3)""",

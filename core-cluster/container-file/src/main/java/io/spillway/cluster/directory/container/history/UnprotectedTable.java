@@ -1,25 +1,24 @@
 package io.spillway.cluster.directory.container.history;
 
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.history.ProtectionQueue;
 import io.spillway.cluster.api.history.ProtectionQueue.Standing;
 import io.spillway.cluster.api.name.VersionId;
-import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.directory.ClockFault;
 import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.KeyRange;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.move.IntentCommands;
-import io.spillway.cluster.directory.container.move.IntentTable;
-import io.spillway.cluster.directory.container.move.Relocation;
-import io.spillway.cluster.directory.container.policy.ExpiredTable;
+import io.spillway.cluster.directory.container.schema.Ids;
+import io.spillway.cluster.directory.container.schema.KeyRange;
+import io.spillway.cluster.directory.container.transaction.Header;
+import io.spillway.cluster.directory.container.transaction.ProtectionRow;
+import io.spillway.cluster.directory.container.transaction.Transaction;
+import io.spillway.cluster.directory.container.version.ExpiredTable;
 import io.spillway.cluster.directory.container.version.NoncurrentTable;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionRow.Placement;
@@ -30,11 +29,6 @@ import io.spillway.cluster.directory.sqlite.RowWrite;
 
 /** The queue of {@link ProtectionQueue}. A time of 0 marks a version that is older than any recovery point. */
 public final class UnprotectedTable {
-    public static final List<String> SCHEMA = List.of("""
-            CREATE TABLE unprotected (
-              version BLOB PRIMARY KEY, key BLOB NOT NULL, size INTEGER NOT NULL, time INTEGER NOT NULL,
-              standing INTEGER NOT NULL, crc INTEGER NOT NULL) STRICT, WITHOUT ROWID""", """
-            CREATE INDEX unprotected_time ON unprotected (standing, time)""");
     /** One command queues this many keys in some tens of milliseconds. */
     private static final int SEED_BATCH_SIZE = 500;
     private static final RowWrite DELETE = RowWrite.delete("unprotected", "version");
@@ -94,7 +88,7 @@ public final class UnprotectedTable {
         }
     }
 
-    static void clear(Transaction tx) {
+    public static void clear(Transaction tx) {
         tx.file().update("DELETE FROM unprotected");
     }
 
@@ -106,7 +100,7 @@ public final class UnprotectedTable {
         ProtectionRow protection = ProtectionRow.of(tx);
         byte[] from = protection.seed();
         if (from != null) {
-            List<byte[]> keys = KeyAsOf.listDistinctKeys(tx.file(), List.of("version", "former", "expired"), from,
+            List<byte[]> keys = VersionTable.listDistinctKeys(tx.file(), List.of("version", "former", "expired"), from,
                     KeyRange.afterAllKeys(),
                     SEED_BATCH_SIZE);
             byte[] end = keys.size() < SEED_BATCH_SIZE ? KeyRange.afterAllKeys() : Ids.successor(keys.getLast());
@@ -130,16 +124,6 @@ public final class UnprotectedTable {
         return new Outcome.Done();
     }
 
-    public static Outcome dropCopies(Transaction tx, HistoryCommand.DropCopies command) {
-        for (Generation version : command.versions()) {
-            IntentCommands.findGeneration(tx, version)
-                    .filter(row -> row.value().placement() == Placement.BOTH
-                            && !IntentTable.hasOpen(tx.file(), row.version()))
-                    .ifPresent(row -> Relocation.dropProtectionCopy(tx, row, command.graces()));
-        }
-        return new Outcome.Done();
-    }
-
     public static Optional<Long> oldestWaitingTime(Database file) {
         return file.queryFirst("SELECT time FROM unprotected WHERE standing=0 ORDER BY time LIMIT 1",
                 row -> row.number(1));
@@ -151,8 +135,38 @@ public final class UnprotectedTable {
                 Entry::read, standing.ordinal(), from, after, limit);
     }
 
-    static History.Amount countAndSize(Database file, Standing standing) {
+    public static History.Amount countAndSize(Database file, Standing standing) {
         return file.queryFirst("SELECT count(*), coalesce(sum(size),0) FROM unprotected WHERE standing=?",
                 row -> new History.Amount(row.number(1), row.number(2)), standing.ordinal()).orElseThrow();
+    }
+
+    /** Queues all versions for protection copies again, since replicated versions were never queued. */
+    public static void restartCopies(Transaction tx) {
+        ProtectionRow row = ProtectionRow.of(tx);
+        if (row.exists()) {
+            clear(tx);
+            row.withRecoveryPoint(null, null).withSeedPosition(row.target() == null ? null : new byte[0]).store(tx);
+        }
+    }
+
+    public static ProtectionQueue.Progress progress(Database file, ProtectionRow protection) {
+        if (protection.target() == null) {
+            return new ProtectionQueue.Progress(false, Optional.empty(), 0, Optional.empty());
+        }
+        Long point = protection.point();
+        Long mark = protection.mark();
+        Optional<Long> oldest = oldestWaitingTime(file);
+        Optional<Instant> recoveryPoint = Optional.empty();
+        if (point != null && oldest.filter(time -> time == 0).isEmpty()) {
+            // If the backup lacked nothing, it still lacks nothing up to the next change.
+            long complete = mark == null || HistoryTable.isTrimmedAfter(file, mark)
+                    ? point
+                    : HistoryTable.timeOfEventAfter(file, mark).map(time -> time - 1).orElse(Long.MAX_VALUE);
+            long safe = Math.min(complete, oldest.map(time -> time - 1).orElse(Long.MAX_VALUE));
+            recoveryPoint = Optional.of(safe == Long.MAX_VALUE ? Instant.MAX : Instant.ofEpochMilli(safe));
+        }
+        return new ProtectionQueue.Progress(protection.seed() != null, oldest.map(Instant::ofEpochMilli),
+                HistoryTable.lastSequence(file),
+                recoveryPoint);
     }
 }

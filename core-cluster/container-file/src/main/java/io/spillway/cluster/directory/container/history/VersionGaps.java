@@ -5,13 +5,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.format.FormatFeature;
-import io.spillway.cluster.api.history.History.Action;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Containers.Versioning;
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.ReplayRule;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.policy.ExpiredTable;
+import io.spillway.cluster.directory.container.transaction.Header;
+import io.spillway.cluster.directory.container.transaction.ReplayRule;
+import io.spillway.cluster.directory.container.transaction.Transaction;
+import io.spillway.cluster.directory.container.version.ExpiredTable;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.sqlite.Database;
 
@@ -22,8 +21,6 @@ import io.spillway.cluster.directory.sqlite.Database;
 public final class VersionGaps {
     private static final int SLOTS = 1 << 16;
     private static final long ALL_KEYS = -1;
-    /** The clocks of healthy nodes differ by less than this many milliseconds. */
-    private static final long CLOCK_SKEW = 60_000;
     private static final HistoryNotes<Gap> GAPS = new HistoryNotes<>("gap", Gap.class);
 
     /** From format level 27. Without its delete marker, a deleted object seems to have existed all along. */
@@ -85,27 +82,21 @@ public final class VersionGaps {
     }
 
     /** Returns a test for the keys that a delete marker, of which no trace is left, may have hidden at a moment. */
-    static Predicate<ObjectKey> mayHaveHadMarker(Database file, long moment) {
+    public static Predicate<ObjectKey> mayHaveHadMarker(Database file, long moment) {
         return MARKER_GAPS.find(file, ALL_KEYS).filter(unrecorded -> !unrecorded.contains(moment)).isEmpty()
                 ? _ -> true
                 : key -> MARKER_GAPS.find(file, hashSlotOf(key)).filter(gap -> gap.contains(moment)).isPresent();
     }
 
     /** Returns the time from which on the versions tell what every key had. */
-    static long endOfLastGap(Database file) {
+    public static long endOfLastGap(Database file) {
         return GAPS.all(file).stream().mapToLong(Gap::to).max().orElse(0);
     }
 
-    /** Turns the removal of a key into {@link Action#GONE}, unless its versions prove that it did not exist then. */
-    static Action guardRemoval(Transaction tx, KeyAsOf state, Action action, long moment) {
-        boolean unknown = action == Action.REMOVE && (Stream.of(ALL_KEYS, hashSlotOf(state.key()))
-                .flatMap(slot -> GAPS.find(tx.file(), slot).stream())
-                .anyMatch(gap -> gap.contains(moment))
-                // A null version may have replaced another, and a date in the future proves nothing.
-                || state.extra().stream().anyMatch(row -> KeyAsOf.writeTime(row) > (row.value().named()
-                        ? tx.commitTime() + CLOCK_SKEW
-                        : moment)));
-        return unknown ? Action.GONE : action;
+    /** Returns whether a key may have had a version at a moment, of which no trace is left. */
+    public static boolean hasGapAt(Database file, ObjectKey key, long moment) {
+        return Stream.of(ALL_KEYS, hashSlotOf(key)).flatMap(slot -> GAPS.find(file, slot).stream())
+                .anyMatch(gap -> gap.contains(moment));
     }
 
     private static long hashSlotOf(ObjectKey key) {

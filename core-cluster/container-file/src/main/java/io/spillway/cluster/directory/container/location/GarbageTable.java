@@ -4,7 +4,6 @@ import java.io.ByteArrayOutputStream;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -16,16 +15,10 @@ import io.spillway.cluster.api.transition.TransitionState.Attempt;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.TieringCommand.ExpectPack;
-import io.spillway.cluster.directory.TieringCommand.GiveUpShares;
 import io.spillway.cluster.directory.UpkeepCommand.DeferGarbage;
 import io.spillway.cluster.directory.UpkeepCommand.ExpectCopies;
-import io.spillway.cluster.directory.UpkeepCommand.SettleGarbage;
 import io.spillway.cluster.directory.command.Cbor;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.site.ChangeTable;
-import io.spillway.cluster.directory.container.site.PeerProgressTable;
-import io.spillway.cluster.directory.container.version.WriteTable;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 import io.spillway.cluster.directory.sqlite.RowWrite;
@@ -95,41 +88,6 @@ public final class GarbageTable {
                 Optional.empty()), null, null);
     }
 
-    /** Records a version's share of its pack as garbage. Other versions may still use the pack. */
-    public static void noteShare(Transaction tx, byte[] version, Optional<GarbageNote.WayBack> wayBack, long due) {
-        noteShare(tx, MetachunkTable.packIdOf(tx.file(), version), MetachunkTable.packShareOf(tx.file(), version),
-                wayBack, due);
-    }
-
-    /** Records several versions' share of a pack as garbage. */
-    public static void noteShare(Transaction tx, long pack, PackTable.Share leaving,
-            Optional<GarbageNote.WayBack> wayBack,
-            long due) {
-        RemoteObject remote = PackTable.retireShare(tx, pack, leaving);
-        insert(tx, new GarbageNote.RemoteBytes(allocateId(tx), Instant.ofEpochMilli(due), remote, Optional.empty(),
-                wayBack),
-                null, pack);
-    }
-
-    /** Keeps a pack for versions that were recalled from it together, with one note for each group of them. */
-    public static void noteRecalled(Transaction tx, long pack, List<List<GarbageNote.WayBack>> groups, long due) {
-        RemoteObject remote = PackTable.retireShare(tx, pack, groups.stream().flatMap(List::stream)
-                .map(version -> PackTable.Share.of(version.entries()))
-                .reduce(PackTable.Share.NONE, PackTable.Share::plus), groups.size());
-        for (List<GarbageNote.WayBack> versions : groups) {
-            insert(tx, new GarbageNote.RemoteBytes(allocateId(tx), Instant.ofEpochMilli(due), remote, Optional.empty(),
-                    Optional.of(versions.getFirst()),
-                    Optional.of(versions.subList(1, versions.size())).filter(more -> !more.isEmpty())), null, pack);
-        }
-    }
-
-    /** Records the previous location of versions that have moved to another target as garbage. */
-    public static void notePreviousLocation(Transaction tx, long pack, long versions, long due) {
-        RemoteObject remote = PackTable.mergeReferences(tx, pack, versions);
-        insert(tx, new GarbageNote.RemoteBytes(allocateId(tx), Instant.ofEpochMilli(due), remote, Optional.empty(),
-                Optional.empty()), null, pack);
-    }
-
     /** Schedules the reclamation of a pack's dead bytes, and returns the note's ID. */
     static long noteDeadBytes(Transaction tx, RemoteObject pack, Instant due) {
         long id = allocateId(tx);
@@ -157,7 +115,7 @@ public final class GarbageTable {
     }
 
     /** Records as garbage the replicas that a repair replaced, whose volume may return, or wrote without using. */
-    static void noteUnused(Transaction tx, List<ChunkReplica> copies) {
+    public static void noteUnused(Transaction tx, List<ChunkReplica> copies) {
         insert(tx, new GarbageNote.LocalChunks(allocateId(tx), tx.instant(), copies), NO_WRITE, null);
     }
 
@@ -188,48 +146,6 @@ public final class GarbageTable {
         tx.file().writeChecked(INSERT, note.id(), due, due - tx.lag(), write,
                 pack, tx.header().lastChange,
                 Cbor.encode(note, GarbageNote.class));
-    }
-
-    public static Outcome settleGarbage(Transaction tx, SettleGarbage command) {
-        command.notes()
-                .forEach(id -> find(tx.file(), id).ifPresent(note -> settleGarbage(tx, id, note, Optional.empty())));
-        return new Outcome.Done();
-    }
-
-    private static void settleGarbage(Transaction tx, long id, GarbageRow note, Optional<Instant> deadUntil) {
-        if (note.write != null) {
-            List<byte[]> writes = new ArrayList<>();
-            for (int at = 0; at < note.write.length; at += Ids.ID_BYTES) {
-                writes.add(Arrays.copyOfRange(note.write, at, at + Ids.ID_BYTES));
-            }
-            WriteTable.releaseReferences(tx, writes);
-        }
-        if (note.pack != null) {
-            PackTable.dropNoteReference(tx, note.pack, deadUntil);
-        } else if (note.write == null
-                && Cbor.decode(note.note, GarbageNote.class) instanceof GarbageNote.DeadBytes dead) {
-            PackTable.finishCompaction(tx, dead.remote());
-        }
-        tx.header().garbageNotes -= tx.file().update("DELETE FROM garbage WHERE id=?", id);
-    }
-
-    /**
-     * Settles the notes whose packs are still referenced, and returns the others, whose remote objects can be deleted.
-     */
-    public static Outcome releasePackShares(Transaction tx, GiveUpShares command) {
-        List<Long> last = new ArrayList<>();
-        for (long id : command.notes()) {
-            find(tx.file(), id).ifPresent(note -> {
-                Optional<PackTable.PackRow> pack = Optional.ofNullable(note.pack)
-                        .map(shared -> PackTable.get(tx.file(), shared));
-                if (pack.filter(PackTable.PackRow::isShared).isPresent()) {
-                    settleGarbage(tx, id, note, Optional.of(command.deadUntil()));
-                } else if (pack.isEmpty() || !updateLocation(tx, id, pack.get().object())) {
-                    last.add(id);
-                }
-            });
-        }
-        return new Outcome.LastShares(last);
     }
 
     /**
@@ -275,18 +191,21 @@ public final class GarbageTable {
                 Cbor.encode(note, GarbageNote.class)));
     }
 
-    private static Optional<GarbageRow> find(Database file, long id) {
+    static Optional<GarbageRow> find(Database file, long id) {
         return file.queryFirst(SELECT_SQL + "WHERE id=?", GarbageTable::read, id);
     }
 
     /**
-     * Lists the due notes of remote data, which have no write. The peer site may reference that data, so each note
-     * waits until the peer has applied its change, or, if its replication has ended, until the sites are unpaired.
+     * Lists the due notes of remote data, which have no write.
+     *
+     * @param beforeChange notes that were written at this change or later are left out
+     * @param firstPack notes of packs with a lower ID are left out
      */
-    public static List<GarbageNote> listDueRemote(Database file, long now, long passed, Optional<GarbageNote> after,
-            int limit) {
-        return listDue(file, "AND write IS NULL AND position<" + PeerProgressTable.collectableBefore(file, passed)
-                + " AND (pack IS NULL OR pack>=" + ChangeTable.firstUnsharedPack(file) + ")", now,
+    public static List<GarbageNote> listDueRemote(Database file, long beforeChange, long firstPack, long now,
+            long passed, Optional<GarbageNote> after, int limit) {
+        return listDue(file,
+                "AND write IS NULL AND position<" + beforeChange + " AND (pack IS NULL OR pack>=" + firstPack + ")",
+                now,
                 passed, after, limit);
     }
 
@@ -304,7 +223,7 @@ public final class GarbageTable {
     }
 
     /** Returns the replicas that a repair has announced, or empty once any node's collector may delete them. */
-    static Optional<List<ChunkReplica>> uncommittedReplicas(Transaction tx, long note) {
+    public static Optional<List<ChunkReplica>> uncommittedReplicas(Transaction tx, long note) {
         return find(tx.file(), note).filter(stored -> stored.ends - MAX_CLOCK_SKEW_MILLIS > tx.safeTime())
                 .map(stored -> ((GarbageNote.LocalChunks) Cbor.decode(stored.note, GarbageNote.class)).replicas());
     }
@@ -356,7 +275,7 @@ public final class GarbageTable {
      * @param position the last change before the note was written
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared, and the arrays never leave this class
-    private record GarbageRow(long ends, byte @Nullable [] write, @Nullable Long pack, long position, byte[] note) {}
+    record GarbageRow(long ends, byte @Nullable [] write, @Nullable Long pack, long position, byte[] note) {}
 
     public static Optional<Long> oldestDue(Database file) {
         return file.queryFirst("SELECT due FROM garbage ORDER BY due LIMIT 1", row -> row.number(1));

@@ -1,15 +1,11 @@
 package io.spillway.cluster.directory.container.location;
 
 import java.sql.SQLException;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 
 import io.spillway.cluster.api.location.InlineBytes;
 import io.spillway.cluster.api.location.Location;
@@ -22,18 +18,15 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.BlockCrcs;
 import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.Metachunk;
-import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.UpkeepCommand.TakeCopies;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.command.Cbor;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.backup.Backups;
+import io.spillway.cluster.directory.container.location.MetachunkRow.PackLocation;
+import io.spillway.cluster.directory.container.schema.Ids;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 import io.spillway.cluster.directory.sqlite.RowWrite;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Metachunks with their locations. The owner is a version, or the write of a part or of a long write that is not
@@ -50,105 +43,10 @@ public final class MetachunkTable {
     private static final HexFormat HEX = HexFormat.of();
     /** The placeholder for a pack ID that is not yet known. */
     private static final long UNASSIGNED_PACK = 0;
-    private static final RowWrite INSERT = RowWrite.insertInto("INSERT", "metachunk", 13);
-    private static final RowWrite UPDATE = RowWrite.update("metachunk",
-            "owner idx position length write local pack place stored blocks body policy crc", "owner idx",
-            "write local pack place stored body policy crc");
     private static final RowWrite INSERT_BODY = RowWrite.insertInto("INSERT", "body", 2);
     public static final RowWrite DELETE_BODY = RowWrite.delete("body", "id");
 
     private MetachunkTable() {}
-
-    /** Where the bytes of a metachunk are in a pack. */
-    public record PackLocation(long pack, PackEntry entry) {}
-
-    /**
-     * A row as it is stored.
-     *
-     * @param body of a small object without chunk files
-     * @param policy the storage policy that the chunk files have to follow; null for the one by which they were written
-     */
-    @SuppressWarnings("ArrayRecordComponent") // never compared, and the arrays never leave this package
-    public record MetachunkRow(byte[] owner, int index, long position, long length, byte[] write,
-            byte @Nullable [] local,
-            @Nullable PackLocation remote, byte[] blocks, @Nullable Long body, @Nullable String policy) {
-        static MetachunkRow read(Row row) throws SQLException {
-            row.startChecksum();
-            byte[] owner = row.bytes(1);
-            int index = row.integer(2);
-            long position = row.number(3);
-            long length = row.number(4);
-            byte[] write = row.bytes(5);
-            byte[] local = row.bytesOrNull(6);
-            Long pack = row.numberOrNull(7);
-            Long place = row.numberOrNull(8);
-            Long inPack = row.numberOrNull(9);
-            MetachunkRow stored = new MetachunkRow(owner, index, position, length, write, local,
-                    pack == null || place == null || inPack == null
-                            ? null
-                            : new PackLocation(pack, new PackEntry(place, inPack)),
-                    row.bytes(10), row.numberOrNull(11), row.textOrNull(12));
-            row.verifyChecksum("metachunk", 13);
-            return stored;
-        }
-
-        public void insert(Transaction tx) {
-            store(tx, INSERT);
-            ReverseDirectoryTable.add(tx, this);
-        }
-
-        public void replace(Transaction tx, MetachunkRow former) {
-            if (!Arrays.equals(local, former.local) || !Objects.equals(policy, former.policy)) {
-                ReverseDirectoryTable.remove(tx, former);
-                ReverseDirectoryTable.add(tx, this);
-            }
-            store(tx, UPDATE);
-        }
-
-        private void store(Transaction tx, RowWrite statement) {
-            tx.file().writeChecked(statement, owner, index, position, length, write, local,
-                    remote == null ? null : Long.valueOf(remote.pack),
-                    remote == null ? null : Long.valueOf(remote.entry.offset()),
-                    remote == null ? null : Long.valueOf(remote.entry.length()),
-                    blocks, body, policy);
-        }
-
-        /** Returns this row with other locations. */
-        MetachunkRow withLocations(byte @Nullable [] files, @Nullable PackLocation copy, @Nullable Long inline) {
-            return new MetachunkRow(owner, index, position, length, write, files, copy, blocks, inline, policy);
-        }
-
-        /** Returns this row with another storage policy. */
-        MetachunkRow withPolicy(String other) {
-            return new MetachunkRow(owner, index, position, length, write, local, remote, blocks, body, other);
-        }
-
-        public List<ChunkReplica> replicas() {
-            return local == null ? List.of() : Cbor.decodeList(local, ChunkReplica.class);
-        }
-
-        /**
-         * Builds the metachunk with its location.
-         *
-         * @param bytes the inline data, which a backup may omit
-         * @param object the remote object that holds its data
-         */
-        Metachunk toMetachunk(byte @Nullable [] bytes, @Nullable RemoteObject object) {
-            Location.Near near = body == null
-                    ? local == null ? null : new Location.Local(replicas())
-                    : new Location.Inline(new InlineBytes(bytes == null ? new byte[0] : bytes));
-            return new Metachunk(index, position, length, new BlockCrcs(blocks), location(near, object));
-        }
-
-        private Location location(Location.@Nullable Near near, @Nullable RemoteObject object) {
-            if (remote == null || object == null) {
-                return Objects.requireNonNull(near, "a metachunk must have a location");
-            }
-            RemoteCopy copy = new RemoteCopy(object.target(), object.fingerprint(), object.bucket(), object.key(),
-                    object.version(), object.etag(), remote.entry.offset(), length, remote.entry.length());
-            return near == null ? new Location.Remote(copy) : new Location.Both(near, copy);
-        }
-    }
 
     /**
      * Inserts a metachunk. {@link #setRemote} adds a remote location later. A replicated remote-only metachunk has no
@@ -183,7 +81,7 @@ public final class MetachunkTable {
     private static Metachunk read(Row row) throws SQLException {
         MetachunkRow stored = MetachunkRow.read(row);
         byte[] body = row.bytesOrNull(14);
-        return stored.toMetachunk(body, stored.remote == null ? null : PackTable.read(row, 15).object());
+        return stored.toMetachunk(body, stored.remote() == null ? null : PackTable.read(row, 15).object());
     }
 
     public static List<Metachunk> of(Database file, byte[] owner) {
@@ -212,11 +110,11 @@ public final class MetachunkTable {
                 COLUMNS + ", b.bytes FROM metachunk m LEFT JOIN body b ON b.id=m.body WHERE m.idx<2 AND m.owner IN",
                 row -> new WithBody(MetachunkRow.read(row), Optional.ofNullable(row.bytesOrNull(14))),
                 versions.stream().distinct().map(Ids::toBytes).toList())) {
-            PackLocation place = each.row.remote;
+            PackLocation place = each.row.remote();
             RemoteObject pack = place == null
                     ? null
-                    : packs.computeIfAbsent(place.pack, id -> PackTable.get(file, id).object());
-            found.merge(Ids.toVersionId(each.row.owner),
+                    : packs.computeIfAbsent(place.pack(), id -> PackTable.get(file, id).object());
+            found.merge(Ids.toVersionId(each.row.owner()),
                     Optional.of(each.row.toMetachunk(each.body.orElse(null), pack)),
                     (_, _) -> Optional.empty());
         }
@@ -315,8 +213,9 @@ public final class MetachunkTable {
         List<MetachunkRow> rows = rowsOfOwner(tx.file(), from);
         rows.forEach(row -> ReverseDirectoryTable.remove(tx, row));
         tx.file().update("DELETE FROM metachunk WHERE owner=?", from);
-        rows.forEach(row -> new MetachunkRow(to, firstIndex + row.index, offset + row.position, row.length, row.write,
-                row.local, row.remote, row.blocks, row.body, row.policy).insert(tx));
+        rows.forEach(row -> new MetachunkRow(to, firstIndex + row.index(), offset + row.position(), row.length(),
+                row.write(),
+                row.local(), row.remote(), row.blocks(), row.body(), row.policy()).insert(tx));
     }
 
     public static void delete(Transaction tx, byte[] owner) {
@@ -331,8 +230,8 @@ public final class MetachunkTable {
     }
 
     private static void deleteBody(Transaction tx, MetachunkRow row) {
-        if (row.body != null) {
-            tx.file().write(DELETE_BODY, row.body);
+        if (row.body() != null) {
+            tx.file().write(DELETE_BODY, row.body());
         }
     }
 
@@ -349,14 +248,14 @@ public final class MetachunkTable {
 
     /** Records a row's chunk files as garbage. Returns 1 if it had any, and otherwise 0. */
     private static int noteLocal(Transaction tx, MetachunkRow row) {
-        if (row.local == null) {
+        if (row.local() == null) {
             return 0;
         }
-        GarbageTable.noteChunks(tx, row.replicas(), row.write);
+        GarbageTable.noteChunks(tx, row.replicas(), row.write());
         return 1;
     }
 
-    public static int dropOne(Transaction tx, byte[] owner, int index) {
+    static int dropOne(Transaction tx, byte[] owner, int index) {
         int noted = 0;
         for (MetachunkRow row : rowsOfOwner(tx.file(), owner, index)) {
             noted += noteLocal(tx, row);
@@ -366,7 +265,7 @@ public final class MetachunkTable {
         return noted;
     }
 
-    private static List<MetachunkRow> rowsOfOwner(Database file, byte[] owner, int index) {
+    public static List<MetachunkRow> rowsOfOwner(Database file, byte[] owner, int index) {
         return file.queryAll(SELECT_SQL + "WHERE m.owner=? AND m.idx=?", MetachunkRow::read, owner, index);
     }
 
@@ -382,19 +281,20 @@ public final class MetachunkTable {
     public static void setRemote(Transaction tx, List<MetachunkRow> rows, long pack, List<PackEntry> places) {
         for (int i = 0; i < rows.size(); i++) {
             MetachunkRow row = rows.get(i);
-            row.withLocations(row.local, new PackLocation(pack, places.get(i)), row.body).replace(tx, row);
+            row.withLocations(row.local(), new PackLocation(pack, places.get(i)), row.body()).replace(tx, row);
         }
     }
 
     /** Assigns the pack of replicated metachunks that were inserted with only their positions. */
     public static void assignPack(Transaction tx, byte[] owner, long pack) {
-        rowsOfOwner(tx.file(), owner).stream().filter(row -> row.remote != null && row.remote.pack == UNASSIGNED_PACK)
-                .forEach(row -> row.withLocations(null, new PackLocation(pack, row.remote.entry), null).replace(tx,
+        rowsOfOwner(tx.file(), owner).stream()
+                .filter(row -> row.remote() != null && row.remote().pack() == UNASSIGNED_PACK)
+                .forEach(row -> row.withLocations(null, new PackLocation(pack, row.remote().entry()), null).replace(tx,
                         row));
     }
 
     public static void clearRemote(Transaction tx, byte[] owner) {
-        rowsOfOwner(tx.file(), owner).forEach(row -> row.withLocations(row.local, null, row.body).replace(tx, row));
+        rowsOfOwner(tx.file(), owner).forEach(row -> row.withLocations(row.local(), null, row.body()).replace(tx, row));
     }
 
     /** The pack that holds the remote bytes of a version. */
@@ -407,8 +307,8 @@ public final class MetachunkTable {
     /** Returns whether an owner's first metachunk has the same pack position as the given one. */
     public static boolean beginsWith(Database file, byte[] owner, Metachunk first) {
         return first.location() instanceof Location.Remote(RemoteCopy copy) && rowsOfOwner(file, owner, 0).stream()
-                .anyMatch(row -> row.remote != null
-                        && row.remote.entry.equals(new PackEntry(copy.offset(), copy.stored())));
+                .anyMatch(row -> row.remote() != null
+                        && row.remote().entry().equals(new PackEntry(copy.offset(), copy.stored())));
     }
 
     /** Returns the space that a version occupies in its pack. */
@@ -420,63 +320,28 @@ public final class MetachunkTable {
     /** Records the rows' chunk files as garbage, and deletes their inline bodies. */
     public static void releaseLocal(Transaction tx, List<MetachunkRow> rows, GarbageTable.ChunkBatch released) {
         for (MetachunkRow row : rows) {
-            if (row.local != null) {
-                released.add(tx, row.replicas(), row.write, row.length);
+            if (row.local() != null) {
+                released.add(tx, row.replicas(), row.write(), row.length());
             }
             deleteBody(tx, row);
-            row.withLocations(null, row.remote, null).replace(tx, row);
+            row.withLocations(null, row.remote(), null).replace(tx, row);
         }
     }
 
     /** Assigns a storage policy to a version's chunk files. Repair converts them later. */
     public static void setStoragePolicy(Transaction tx, byte[] owner, StoragePolicyName policy) {
-        rowsOfOwner(tx.file(), owner).stream().filter(row -> row.local != null)
+        rowsOfOwner(tx.file(), owner).stream().filter(row -> row.local() != null)
                 .forEach(row -> row.withPolicy(policy.value()).replace(tx, row));
     }
 
     /** Lists a page of metachunks that have chunk files, after the given owner and index. */
     public static List<Copies> listReplicas(Database file, String owner, int index, int limit) {
         return listWithChunkFiles(file, HEX.parseHex(owner), index, limit).stream()
-                .map(row -> new Copies(HEX.formatHex(row.owner), row.index, row.length,
-                        new WriteId(HEX.formatHex(row.write)), new BlockCrcs(row.blocks),
-                        row.replicas(), row.remote != null,
-                        Optional.ofNullable(row.policy).map(StoragePolicyName::new)))
+                .map(row -> new Copies(HEX.formatHex(row.owner()), row.index(), row.length(),
+                        new WriteId(HEX.formatHex(row.write())), new BlockCrcs(row.blocks()),
+                        row.replicas(), row.remote() != null,
+                        Optional.ofNullable(row.policy()).map(StoragePolicyName::new)))
                 .toList();
-    }
-
-    public static Outcome replaceReplicas(Transaction tx, TakeCopies command) {
-        Optional<List<ChunkReplica>> expected = GarbageTable.uncommittedReplicas(tx, command.expected());
-        if (expected.isEmpty()) {
-            // The collector may have begun to delete the new replicas.
-            return new Outcome.Moved(0);
-        }
-        Set<ChunkReplica> unused = new LinkedHashSet<>(expected.get());
-        int taken = 0;
-        for (TakeCopies.Exchange exchange : command.exchanges()) {
-            for (MetachunkRow row : rowsOfOwner(tx.file(), HEX.parseHex(exchange.owner()), exchange.index())) {
-                if (row.local != null && row.replicas().equals(exchange.former())) {
-                    row.withLocations(encode(exchange.now()), row.remote, row.body).replace(tx, row);
-                    exchange.former().stream().filter(ChunkReplica::isMade).map(ChunkReplica::withoutFragment)
-                            .forEach(unused::add);
-                    exchange.now().stream().map(ChunkReplica::withoutFragment).forEach(unused::remove);
-                    taken++;
-                }
-            }
-        }
-        GarbageTable.deleteNote(tx, command.expected());
-        if (taken > 0) {
-            Backups.markOutdated(tx.header());
-        }
-        if (!unused.isEmpty()) {
-            GarbageTable.noteUnused(tx, List.copyOf(unused));
-        }
-        return new Outcome.Moved(taken);
-    }
-
-    public static void replaceReplicas(Transaction tx, Copies metachunk, List<ChunkReplica> files) {
-        rowsOfOwner(tx.file(), HEX.parseHex(metachunk.owner()), metachunk.index())
-                .forEach(row -> row.withLocations(encode(files), row.remote, row.body).replace(tx, row));
-        Backups.markOutdated(tx.header());
     }
 
     public static void setLocal(Transaction tx, byte[] owner, int index, List<ChunkReplica> replicas, byte[] write,
@@ -490,13 +355,18 @@ public final class MetachunkTable {
     public static void setRecalledLocation(Transaction tx, MetachunkRow row, Location.Near near, byte[] write,
             boolean keepsRemote) {
         deleteBody(tx, row);
-        PackLocation remote = keepsRemote ? row.remote : null;
+        PackLocation remote = keepsRemote ? row.remote() : null;
         switch (near) {
-            case Location.Local(var replicas) -> new MetachunkRow(row.owner, row.index, row.position, row.length, write,
-                    encode(replicas), remote, row.blocks, null, null).replace(tx, row);
-            case Location.Inline(var bytes) -> new MetachunkRow(row.owner, row.index, row.position, row.length,
+            case Location.Local(var replicas) ->
+                new MetachunkRow(row.owner(), row.index(), row.position(), row.length(), write,
+                        encode(replicas), remote, row.blocks(), null, null).replace(tx, row);
+            case Location.Inline(var bytes) -> new MetachunkRow(row.owner(), row.index(), row.position(), row.length(),
                     new byte[0],
-                    null, remote, row.blocks, insertBody(tx, bytes), null).replace(tx, row);
+                    null, remote, row.blocks(), insertBody(tx, bytes), null).replace(tx, row);
         }
+    }
+
+    public static boolean hasLostMetachunk(Database file, byte[] owner, AvailableVolumes volumes) {
+        return of(file, owner).stream().map(Metachunk::location).anyMatch(volumes::isLost);
     }
 }

@@ -6,7 +6,7 @@ import java.util.Optional;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.PackEntry;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
-import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 
 /** Counts the versions that one command points at a pack. A pack's first command withdraws its garbage note. */
 public final class PackCommit {

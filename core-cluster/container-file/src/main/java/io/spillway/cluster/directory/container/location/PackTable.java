@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.transition.Garbage;
+import io.spillway.cluster.api.transition.TierTotals.Packs;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.PackEntry;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.move.IntentCodec;
-import io.spillway.cluster.directory.container.move.TotalTables;
+import io.spillway.cluster.directory.container.schema.Ids;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
@@ -75,9 +75,9 @@ public final class PackTable {
 
         private void store(Transaction tx) {
             boolean unused = versions() == 0 && notes == 0;
-            find(tx.file(), id).ifPresent(before -> TotalTables.add(tx.file(), before, -1));
+            find(tx.file(), id).ifPresent(before -> addToTotals(tx.file(), before, -1));
             if (!unused) {
-                TotalTables.add(tx.file(), this, 1);
+                addToTotals(tx.file(), this, 1);
             }
             if (unused) {
                 tx.file().update("DELETE FROM pack WHERE id=?", id);
@@ -86,7 +86,8 @@ public final class PackTable {
                     GarbageTable.deleteNote(tx, compactionNote);
                 }
             } else {
-                tx.file().updateChecked("REPLACE INTO pack VALUES (?,?,?,?,?,?,?,?)", id, IntentCodec.encode(object),
+                tx.file().updateChecked("REPLACE INTO pack VALUES (?,?,?,?,?,?,?,?)", id,
+                        RemoteObjectCodec.encode(object),
                         versions(), live.bytes, filled, notes, compactionNote);
             }
         }
@@ -102,7 +103,7 @@ public final class PackTable {
         long notes = row.number(first + 5);
         Long compactionNote = row.numberOrNull(first + 6);
         row.verifyChecksum("pack", first + 7);
-        return new PackRow(id, IntentCodec.decodeRemote(object), live, filled, notes, compactionNote);
+        return new PackRow(id, RemoteObjectCodec.decode(object), live, filled, notes, compactionNote);
     }
 
     public static long nextId(Database file) {
@@ -161,7 +162,7 @@ public final class PackTable {
     static Optional<PackRow> find(Database file, RemoteObject object) {
         return file.queryFirst(SELECT_SQL + "WHERE substr(p.object, -16)=substr(?1, -16) AND p.object=?1",
                 row -> read(row, 1),
-                IntentCodec.encode(object));
+                RemoteObjectCodec.encode(object));
     }
 
     public static Optional<PackRow> find(Database file, long id) {
@@ -251,5 +252,16 @@ public final class PackTable {
                         .flatMap(note -> GarbageTable.findDeadBytes(file, note))
                         .map(note -> new Garbage.Worn(note, (double) pack.live.bytes / pack.filled,
                                 VerificationTable.find(file, pack.id).orElseThrow().first().at())));
+    }
+
+    /** @param sign 1 to add the pack to the bucket's totals, or -1 to subtract it */
+    public static void addToTotals(Database file, PackRow pack, int sign) {
+        Packs sums = Packs.of(pack.object(), pack.versions(), pack.filled() - pack.live().bytes());
+        file.update("""
+                INSERT INTO pack_total SELECT ?1, ?2, ?3, ?4
+                  WHERE NOT EXISTS (SELECT 1 FROM fill WHERE name='totals' AND position<?5)
+                  ON CONFLICT DO UPDATE SET versions=versions+?2, live=live+?3, dead=dead+?4""", sums.target(),
+                sign * sums.versions(), sign * sums.liveBytes(), sign * sums.deadBytes(),
+                Ids.toSortableBytes(pack.id()));
     }
 }

@@ -6,9 +6,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,7 +21,9 @@ import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.Holding;
 import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.transaction.PendingHoldings;
+import io.spillway.cluster.directory.container.transaction.PendingHoldings.Entry;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 import io.spillway.cluster.directory.sqlite.RowWrite;
@@ -34,9 +34,6 @@ import io.spillway.cluster.directory.sqlite.RowWrite;
  * writes.
  */
 public final class ReverseDirectoryTable {
-    /** Marks the index as incomplete; {@code %s} is the schema. */
-    public static final String NEEDS_FILL = "REPLACE INTO %s.fill SELECT 'held', x'' WHERE EXISTS (SELECT 1 FROM"
-            + " main.metachunk)";
     /** One command indexes this many metachunks, which blocks writers for a few milliseconds. */
     private static final int BACKFILL_BATCH_SIZE = 250;
     /** A key has two UUIDs and six one-byte numbers, followed by the policy's name. */
@@ -47,49 +44,11 @@ public final class ReverseDirectoryTable {
 
     private ReverseDirectoryTable() {}
 
-    /** Collects the additions or removals of a batch, so that each holding's totals are written once. */
-    public static final class Pending {
-        private final Map<ByteBuffer, List<Entry>> byHolding = new LinkedHashMap<>();
-        private boolean adding;
-
-        private record Entry(MetachunkTable.MetachunkRow row, Holding share) {}
-
-        private void bufferChange(Transaction tx, MetachunkTable.MetachunkRow row, Holding share, boolean adds) {
-            if (adds != adding) {
-                flush(tx);
-                adding = adds;
-            }
-            byHolding.computeIfAbsent(ByteBuffer.wrap(encodeHoldingKey(share)), _ -> new ArrayList<>())
-                    .add(new Entry(row, share));
-        }
-
-        public void flush(Transaction tx) {
-            byHolding.values().forEach(entries -> {
-                long id = findOrCreate(tx, encodeHoldingKey(entries.getFirst().share));
-                Set<Position> present = new HashSet<>(tx.file().allIn(
-                        "SELECT owner, idx FROM held WHERE holding=? AND owner IN",
-                        row -> new Position(HEX.formatHex(row.bytes(1)), row.integer(2)),
-                        entries.stream().map(entry -> entry.row.owner()).toList(), id));
-                List<Holding> changed = new ArrayList<>();
-                for (Entry entry : entries) {
-                    var position = new Position(HEX.formatHex(entry.row.owner()), entry.row.index());
-                    if (adding ? present.add(position) : present.remove(position)) {
-                        tx.file().write(adding ? INSERT : DELETE, id, entry.row.owner(), entry.row.index());
-                        changed.add(entry.share);
-                    }
-                }
-                adjustTotals(tx, id, changed, adding ? 1 : -1);
-                dropIfEmpty(tx, id);
-            });
-            byHolding.clear();
-        }
-    }
-
-    static void add(Transaction tx, MetachunkTable.MetachunkRow row) {
+    static void add(Transaction tx, MetachunkRow row) {
         for (Holding share : holdingsOf(tx, row)) {
-            Pending pending = tx.header().pendingHoldings;
+            PendingHoldings pending = tx.header().pendingHoldings;
             if (pending != null) {
-                pending.bufferChange(tx, row, share, /* adds= */ true);
+                bufferChange(tx, pending, row, share, /* adds= */ true);
             } else {
                 long id = findOrCreate(tx, encodeHoldingKey(share));
                 adjustTotals(tx, id, List.of(share),
@@ -98,11 +57,11 @@ public final class ReverseDirectoryTable {
         }
     }
 
-    static void remove(Transaction tx, MetachunkTable.MetachunkRow row) {
+    static void remove(Transaction tx, MetachunkRow row) {
         for (Holding share : holdingsOf(tx, row)) {
-            Pending pending = tx.header().pendingHoldings;
+            PendingHoldings pending = tx.header().pendingHoldings;
             if (pending != null) {
-                pending.bufferChange(tx, row, share, /* adds= */ false);
+                bufferChange(tx, pending, row, share, /* adds= */ false);
             } else {
                 find(tx, encodeHoldingKey(share)).ifPresent(id -> {
                     adjustTotals(tx, id, List.of(share), -tx.file().update(
@@ -111,6 +70,38 @@ public final class ReverseDirectoryTable {
                 });
             }
         }
+    }
+
+    private static void bufferChange(Transaction tx, PendingHoldings pending, MetachunkRow row, Holding share,
+            boolean adds) {
+        if (adds != pending.adding) {
+            flush(tx, pending);
+            pending.adding = adds;
+        }
+        pending.byHolding.computeIfAbsent(ByteBuffer.wrap(encodeHoldingKey(share)), _ -> new ArrayList<>())
+                .add(new Entry(row.owner(), row.index(), share));
+    }
+
+    /** Writes the changes that a batch has collected. */
+    public static void flush(Transaction tx, PendingHoldings pending) {
+        pending.byHolding.values().forEach(entries -> {
+            long id = findOrCreate(tx, encodeHoldingKey(entries.getFirst().share()));
+            Set<Position> present = new HashSet<>(tx.file().allIn(
+                    "SELECT owner, idx FROM held WHERE holding=? AND owner IN",
+                    row -> new Position(HEX.formatHex(row.bytes(1)), row.integer(2)),
+                    entries.stream().map(entry -> entry.owner()).toList(), id));
+            List<Holding> changed = new ArrayList<>();
+            for (Entry entry : entries) {
+                var position = new Position(HEX.formatHex(entry.owner()), entry.index());
+                if (pending.adding ? present.add(position) : present.remove(position)) {
+                    tx.file().write(pending.adding ? INSERT : DELETE, id, entry.owner(), entry.index());
+                    changed.add(entry.share());
+                }
+            }
+            adjustTotals(tx, id, changed, pending.adding ? 1 : -1);
+            dropIfEmpty(tx, id);
+        });
+        pending.byHolding.clear();
     }
 
     private static long findOrCreate(Transaction tx, byte[] key) {
@@ -124,7 +115,7 @@ public final class ReverseDirectoryTable {
         tx.file().update("DELETE FROM holding WHERE id=?1 AND NOT EXISTS (SELECT 1 FROM held WHERE holding=?1)", id);
     }
 
-    private static List<Holding> holdingsOf(Transaction tx, MetachunkTable.MetachunkRow row) {
+    private static List<Holding> holdingsOf(Transaction tx, MetachunkRow row) {
         return row.local() == null
                 ? List.of()
                 : Holding.of(row.replicas(), row.length(),
@@ -222,7 +213,7 @@ public final class ReverseDirectoryTable {
 
     /** Indexes the next page, and returns how many rows it read; 0 when the index is complete. */
     public static Outcome backfill(Transaction tx) {
-        List<MetachunkTable.MetachunkRow> page = fillPosition(tx.file()).map(after -> {
+        List<MetachunkRow> page = fillPosition(tx.file()).map(after -> {
             int index = after.hasRemaining() ? after.getInt() : -1;
             byte[] owner = new byte[after.remaining()];
             after.get(owner);
@@ -233,7 +224,7 @@ public final class ReverseDirectoryTable {
         if (page.isEmpty()) {
             tx.file().update("DELETE FROM fill WHERE name='held'");
         } else {
-            MetachunkTable.MetachunkRow last = page.getLast();
+            MetachunkRow last = page.getLast();
             tx.file().update("UPDATE fill SET position=? WHERE name='held'", ByteBuffer
                     .allocate(Integer.BYTES + last.owner().length).putInt(last.index()).put(last.owner()).array());
         }

@@ -1,4 +1,7 @@
-/** Where the data of a bucket's versions is: chunk files, packs, and the garbage notes of both. */
+/**
+ * Where the data of a bucket is: metachunks, writes, packs with their verifications, the reverse directory, and
+ * garbage notes. It knows only the transaction and the schema, so a version is just the ID of an owner here.
+ */
 @NullMarked
 package io.spillway.cluster.directory.container.location;
 

@@ -22,17 +22,21 @@ import io.spillway.cluster.api.transition.TransitionState.PackEntry;
 import io.spillway.cluster.directory.ObjectCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.container.backup.BackupJournal;
+import io.spillway.cluster.directory.container.change.ChangeTable;
+import io.spillway.cluster.directory.container.intent.IntentTable;
+import io.spillway.cluster.directory.container.location.MetachunkRow;
 import io.spillway.cluster.directory.container.location.MetachunkTable;
 import io.spillway.cluster.directory.container.location.PackCommit;
-import io.spillway.cluster.directory.container.version.NoncurrentTable;
-import io.spillway.cluster.directory.container.version.ObjectCommands;
+import io.spillway.cluster.directory.container.location.WriteTable;
+import io.spillway.cluster.directory.container.object.ObjectCommands;
+import io.spillway.cluster.directory.container.schema.Ids;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 import io.spillway.cluster.directory.container.version.VersionLock;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionTable;
-import io.spillway.cluster.directory.container.version.WriteTable;
+import io.spillway.cluster.directory.container.versioning.VersionRetirement;
+import io.spillway.cluster.directory.container.versioning.VersionWriter;
 
 /** Applies imports straight into packs. It writes the rows that an import, a move and a release would leave. */
 public final class PackImport {
@@ -85,11 +89,11 @@ public final class PackImport {
         pack.addVersion(new PackEntry(0, stored));
         pack.store(receipt.evidence(), 1, stored, receipt.compactionDue());
         Transaction dated = tx.withImportTime(command.object().modified());
-        NoncurrentTable.supersede(dated, commit.head().key(), former, commit.graces());
+        VersionRetirement.supersede(dated, commit.head().key(), former, commit.graces());
         List<byte[]> blocks = MetachunkTable.blockChecksumsOf(tx.file(), id);
-        VersionRow row = VersionTable.insert(dated, id, commit.head(), ObjectCommands.digestOfBlocks(blocks),
+        VersionRow row = VersionWriter.insertNew(dated, id, commit.head(), ObjectCommands.digestOfBlocks(blocks),
                 blocks.size(), command.object().lastRead(), Optional.of(movementOf(receipt)));
-        dated.recordChange(Change.Kind.PUT, row, former);
+        ChangeTable.recordChange(dated, Change.Kind.PUT, row, former);
         try (var intents = new IntentTable.Writer(tx)) {
             return recordMove(dated, command.container(), receipt, row, intents);
         }
@@ -105,13 +109,14 @@ public final class PackImport {
             ObjectCommand.PackedObject object, Optional<VersionRow> former, IntentTable.Writer intents) {
         byte[] id = Ids.toBytes(object.version());
         byte[] blocks = object.blocks().bytes();
-        new MetachunkTable.MetachunkRow(id, 0, 0, object.head().storedSize(), new byte[0], null,
-                new MetachunkTable.PackLocation(pack.id(), object.entry()), blocks, null, null).insert(tx);
+        new MetachunkRow(id, 0, 0, object.head().storedSize(), new byte[0], null,
+                new MetachunkRow.PackLocation(pack.id(), object.entry()), blocks, null, null).insert(tx);
         pack.addVersion(object.entry());
-        NoncurrentTable.supersede(tx, object.head().key(), former, command.graces());
-        VersionRow row = VersionTable.insert(tx, id, object.head(), ObjectCommands.digestOfBlocks(List.of(blocks)), 1,
+        VersionRetirement.supersede(tx, object.head().key(), former, command.graces());
+        VersionRow row = VersionWriter.insertNew(tx, id, object.head(), ObjectCommands.digestOfBlocks(List.of(blocks)),
+                1,
                 object.lastRead(), Optional.of(movementOf(command.pack())));
-        tx.recordChange(Change.Kind.PUT, row, former);
+        ChangeTable.recordChange(tx, Change.Kind.PUT, row, former);
         return recordMove(tx, command.container(), command.pack(), row, intents);
     }
 
@@ -123,7 +128,7 @@ public final class PackImport {
                 new Generation(row.key(), version, row.size(), row.digest()), receipt.cause(), movementOf(receipt),
                 tx.instant(), new TransitionState.Released(receipt.remote(), receipt.evidence()));
         intents.insert(intent);
-        IntentCommands.withOriginOf(tx, intent).recordChange(Change.Kind.TIERED, row);
+        ChangeTable.recordChange(Relocation.withOriginOf(tx, intent), Change.Kind.TIERED, row);
         return new Outcome.Written(version, tx.date(), tx.publicId(version));
     }
 

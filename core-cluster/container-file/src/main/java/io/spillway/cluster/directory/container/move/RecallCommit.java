@@ -21,13 +21,16 @@ import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.TieringCommand.CommitRecalls;
 import io.spillway.cluster.directory.TieringCommand.RecalledVersion;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.intent.BatchRows;
+import io.spillway.cluster.directory.container.intent.IntentTable;
 import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.location.MetachunkRow;
 import io.spillway.cluster.directory.container.location.MetachunkTable;
-import io.spillway.cluster.directory.container.version.BatchRows;
+import io.spillway.cluster.directory.container.location.PackShares;
+import io.spillway.cluster.directory.container.location.WriteTable;
+import io.spillway.cluster.directory.container.schema.Ids;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 import io.spillway.cluster.directory.container.version.VersionRow;
-import io.spillway.cluster.directory.container.version.WriteTable;
 
 /** Applies {@link CommitRecalls}: points a batch of versions at their recalled bytes, each on its own conditions. */
 public final class RecallCommit {
@@ -80,31 +83,31 @@ public final class RecallCommit {
         Optional<VersionRow> version = rows.takeVersion(intent.generation());
         if (version.isEmpty()) {
             intents.store(stored.get(),
-                    IntentCommands.withState(intent,
+                    IntentTable.withState(intent,
                             new TransitionState.Abandoned("the object was overwritten or deleted")));
             return false;
         }
-        List<MetachunkTable.MetachunkRow> metachunks = rows.takeMetachunks(version.get());
+        List<MetachunkRow> metachunks = rows.takeMetachunks(version.get());
         if (metachunks.size() != 1 || !matches(metachunks.getFirst(), recalled.metachunk())) {
             return false;
         }
         relocate(version.get(), metachunks.getFirst(), recalled);
-        Relocation.markRecalled(IntentCommands.withOriginOf(tx, intent), version.get());
-        intents.store(stored.get(), IntentCommands.withState(intent, new TransitionState.Recalled()));
+        Relocation.markRecalled(Relocation.withOriginOf(tx, intent), version.get());
+        intents.store(stored.get(), IntentTable.withState(intent, new TransitionState.Recalled()));
         return true;
     }
 
-    private static boolean matches(MetachunkTable.MetachunkRow row, Metachunk copy) {
+    private static boolean matches(MetachunkRow row, Metachunk copy) {
         return row.remote() != null && row.length() == copy.length()
                 && Arrays.equals(row.blocks(), copy.blocks().bytes())
                 && (copy.location() instanceof Location.Local
                         || (copy.location() instanceof Location.Inline(var bytes) && bytes.length() == row.length()));
     }
 
-    private void relocate(VersionRow version, MetachunkTable.MetachunkRow row, RecalledVersion recalled) {
+    private void relocate(VersionRow version, MetachunkRow row, RecalledVersion recalled) {
         boolean keepsCopy = Relocation.keepsCopy(tx, version);
         if (!keepsCopy) {
-            MetachunkTable.PackLocation place = Objects.requireNonNull(row.remote());
+            MetachunkRow.PackLocation place = Objects.requireNonNull(row.remote());
             leavingByPack.computeIfAbsent(place.pack(), _ -> new ArrayList<>()).add(new WayBack(
                     new Generation(version.key(), version.version(), version.size(), version.digest()),
                     Objects.requireNonNullElse(version.value().storageClass(), ObjectStat.STANDARD),
@@ -135,7 +138,7 @@ public final class RecallCommit {
                     bytes = 0;
                 }
             }
-            GarbageTable.noteRecalled(tx, pack, groups, remoteDue);
+            PackShares.noteRecalled(tx, pack, groups, remoteDue);
         });
     }
 }

@@ -5,11 +5,13 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.change.ChangeLog.Change;
+import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.transition.GarbageNote.WayBack;
 import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.TransitionState;
@@ -20,19 +22,23 @@ import io.spillway.cluster.api.transition.TransitionState.PackEntry;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.WriteId;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.history.ProtectionRow;
+import io.spillway.cluster.directory.container.change.ChangeTable;
 import io.spillway.cluster.directory.container.history.UnprotectedTable;
+import io.spillway.cluster.directory.container.intent.IntentTable;
 import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.location.MetachunkRow;
 import io.spillway.cluster.directory.container.location.MetachunkTable;
+import io.spillway.cluster.directory.container.location.PackShares;
 import io.spillway.cluster.directory.container.location.PackTable;
 import io.spillway.cluster.directory.container.location.PackTable.Share;
 import io.spillway.cluster.directory.container.location.VerificationTable;
+import io.spillway.cluster.directory.container.location.WriteTable;
+import io.spillway.cluster.directory.container.schema.Ids;
+import io.spillway.cluster.directory.container.transaction.ProtectionRow;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionRow.Placement;
 import io.spillway.cluster.directory.container.version.VersionTable;
-import io.spillway.cluster.directory.container.version.WriteTable;
 
 /** Updates a version's locations for each step of a transition, and writes the matching garbage note and change. */
 public final class Relocation {
@@ -67,7 +73,7 @@ public final class Relocation {
      *
      * @param places the metachunks' positions in the pack, in order
      */
-    static Tiered commitToTarget(Transaction tx, VersionRow version, List<MetachunkTable.MetachunkRow> metachunks,
+    static Tiered commitToTarget(Transaction tx, VersionRow version, List<MetachunkRow> metachunks,
             long pack,
             List<PackEntry> places,
             Movement.Tier tier) {
@@ -75,13 +81,13 @@ public final class Relocation {
                 ? Optional.of(leaveTarget(tx, version))
                 : Optional.empty();
         if (version.value().placement() == Placement.BOTH) {
-            GarbageTable.noteShare(tx, version.rawId(), Optional.empty(), tx.timeAfter(REPLACED_COPY_GRACE));
+            PackShares.noteShare(tx, version.rawId(), Optional.empty(), tx.timeAfter(REPLACED_COPY_GRACE));
         }
         UnprotectedTable.remove(tx, version.rawId());
         MetachunkTable.setRemote(tx, metachunks, pack, places);
         VersionTable.setPlacement(tx, version, former.isPresent() ? Placement.REMOTE : Placement.BOTH, tier.target(),
                 former.isPresent() ? tier.storageClass() : null);
-        return new Tiered(tx.recordChange(Change.Kind.TIERED, version), former);
+        return new Tiered(ChangeTable.recordChange(tx, Change.Kind.TIERED, version), former);
     }
 
     private static Former leaveTarget(Transaction tx, VersionRow version) {
@@ -96,7 +102,7 @@ public final class Relocation {
 
     /** Reverts a version to its previous target, after the new location failed its second verification. */
     static void revertToPreviousTarget(Transaction tx, VersionRow version, Former former, Graces graces) {
-        GarbageTable.noteShare(tx, version.rawId(), Optional.empty(),
+        PackShares.noteShare(tx, version.rawId(), Optional.empty(),
                 tx.timeAfter(graces.remote()));
         PackTable.restoreShare(tx, former.pack(), Share.of(former.places()));
         MetachunkTable.setRemote(tx, version.rawId(), former.pack(), former.places());
@@ -104,7 +110,7 @@ public final class Relocation {
         VersionTable.setPlacement(tx, version, Placement.REMOTE, PackTable.get(tx.file(), former.pack()).object()
                 .target(),
                 former.storageClass());
-        tx.recordChange(Change.Kind.TIERED, version);
+        ChangeTable.recordChange(tx, Change.Kind.TIERED, version);
     }
 
     /** Releases a version's local data. */
@@ -132,12 +138,12 @@ public final class Relocation {
     }
 
     /** Releases the local bytes of one of several versions, whose chunk files share garbage notes. */
-    static void releaseLocal(Transaction tx, VersionRow version, List<MetachunkTable.MetachunkRow> metachunks,
+    static void releaseLocal(Transaction tx, VersionRow version, List<MetachunkRow> metachunks,
             String target,
             String storageClass, GarbageTable.ChunkBatch released) {
         MetachunkTable.releaseLocal(tx, metachunks, released);
         VersionTable.setPlacement(tx, version, Placement.REMOTE, target, storageClass);
-        tx.recordChange(Change.Kind.RELEASED, version);
+        ChangeTable.recordChange(tx, Change.Kind.RELEASED, version);
     }
 
     /** Returns the chunk replicas that a recall has written for each metachunk. */
@@ -164,7 +170,7 @@ public final class Relocation {
         } else {
             Optional<WayBack> wayBack = VersionTable.findVersionAnywhere(tx.file(), version.key(), version.version())
                     .map(found -> previousLocation(tx, version, found.storageClass()));
-            GarbageTable.noteShare(tx, id, wayBack, tx.timeAfter(graces.remote()));
+            PackShares.noteShare(tx, id, wayBack, tx.timeAfter(graces.remote()));
         }
         byte[] write = Ids.toBytes(writeId);
         MetachunkTable.delete(tx, write);
@@ -184,7 +190,7 @@ public final class Relocation {
     static void markRecalled(Transaction tx, VersionRow version) {
         if (keepsCopy(tx, version)) {
             VersionTable.setPlacement(tx, version, Placement.BOTH, version.value().target(), null);
-            tx.recordChange(Change.Kind.RECALLED, version);
+            ChangeTable.recordChange(tx, Change.Kind.RECALLED, version);
         } else {
             // Until the next protection copy is made, a restore reads the previous location.
             markLocalOnly(tx, version, tx.commitTime());
@@ -198,7 +204,7 @@ public final class Relocation {
 
     /** Drops a version's protection copy. */
     public static void dropProtectionCopy(Transaction tx, VersionRow version, Graces graces) {
-        GarbageTable.noteShare(tx, version.rawId(), Optional.empty(), tx.timeAfter(graces.remote()));
+        PackShares.noteShare(tx, version.rawId(), Optional.empty(), tx.timeAfter(graces.remote()));
         MetachunkTable.clearRemote(tx, version.rawId());
         markLocalOnly(tx, version, 0);
     }
@@ -206,7 +212,7 @@ public final class Relocation {
     /** Makes a version local-only again, because its upload failed the second verification or is no longer wanted. */
     static void revokeMove(Transaction tx, VersionRow version, Movement.Tier tier, Graces graces) {
         WayBack wayBack = previousLocation(tx, version, tier.storageClass());
-        GarbageTable.noteShare(tx, version.rawId(), Optional.of(wayBack), tx.timeAfter(graces.remote()));
+        PackShares.noteShare(tx, version.rawId(), Optional.of(wayBack), tx.timeAfter(graces.remote()));
         MetachunkTable.clearRemote(tx, version.rawId());
         markLocalOnly(tx, version, 0);
     }
@@ -235,7 +241,7 @@ public final class Relocation {
     private static void markLocalOnly(Transaction tx, VersionRow version, long since) {
         UnprotectedTable.addLocal(tx, version, since);
         VersionTable.setPlacement(tx, version, Placement.LOCAL, null, null);
-        tx.recordChange(Change.Kind.RECALLED, version);
+        ChangeTable.recordChange(tx, Change.Kind.RECALLED, version);
     }
 
     /** Records the leftovers of an abandoned or retried attempt as garbage. */
@@ -271,5 +277,13 @@ public final class Relocation {
             GarbageTable.noteChunks(tx, named, Ids.toBytes(write));
             WriteTable.addReferences(tx, Ids.toBytes(write), 1);
         }
+    }
+
+    /** Returns the transaction with the intent's policy, if any, as the origin of its changes. */
+    static Transaction withOriginOf(Transaction tx, Intent intent) {
+        return switch (intent.cause()) {
+            case Cause.ByRule rule -> tx.withOrigin(new Origin("policy " + rule.policy(), Origin.Way.RULE));
+            case Cause.ByRequest _ -> tx;
+        };
     }
 }

@@ -1,4 +1,7 @@
-/** The intents of a bucket's moves and recalls, and the commands that commit them. */
+/**
+ * The commands that plan, commit, release and abandon moves and recalls, the imports straight into packs, and the
+ * queries on intents. It knows intents, locations, the commands of objects, and the backup journal.
+ */
 @NullMarked
 package io.spillway.cluster.directory.container.move;
 

@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-import io.spillway.cluster.directory.container.KeyRange;
+import io.spillway.cluster.directory.container.schema.KeyRange;
 import io.spillway.cluster.directory.container.version.FileTimeTable;
-import io.spillway.cluster.directory.container.version.VersionTable;
+import io.spillway.cluster.directory.container.version.ReadTable;
 import io.spillway.policy.fact.Facts.ElapsedFact;
 import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.predicate.Predicate.PredicateVisitor;
@@ -236,7 +236,7 @@ final class CandidateCondition implements PredicateVisitor<String> {
 
         // The last read is less than a step behind the latest counted one, which spares most rows the lookup.
         String lately = comparisonSql("coalesce(v.last_read, 0)", Relation.GREATER,
-                since - VersionTable.LAST_READ_GRANULARITY.toMillis());
+                since - ReadTable.LAST_READ_GRANULARITY.toMillis());
         String last = node.count() == 1 ? comparisonSql("v.last_read", Relation.GREATER, since) + " OR " : "";
         boundValues.add(ReadTable.encodeTime(Math.max(0, since)));
         return "(" + lately + " AND (" + last + ReadTable.readAfterSql(node.count()) + "))";

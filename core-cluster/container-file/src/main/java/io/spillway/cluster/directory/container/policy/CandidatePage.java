@@ -18,10 +18,13 @@ import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Intent.Generation;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.KeyRange;
-import io.spillway.cluster.directory.container.move.IntentTable;
+import io.spillway.cluster.directory.container.intent.IntentTable;
+import io.spillway.cluster.directory.container.schema.Ids;
+import io.spillway.cluster.directory.container.schema.KeyRange;
+import io.spillway.cluster.directory.container.version.AttributeTable;
+import io.spillway.cluster.directory.container.version.ExpiredTable;
 import io.spillway.cluster.directory.container.version.NoncurrentTable;
+import io.spillway.cluster.directory.container.version.ReadTable;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -127,7 +130,7 @@ public final class CandidatePage {
     private static Candidate read(Database file, Row row) throws SQLException {
         VersionRow version = VersionRow.read(row);
         return toCandidate(version, row.bytesOrNull(10) != null,
-                VersionTable.readExtras(version, row, 11).attributes(),
+                AttributeTable.readExtras(version, row, 11).attributes(),
                 row.number(12) == 0 ? Optional.empty() : ReadTable.find(file, version));
     }
 
@@ -135,7 +138,7 @@ public final class CandidatePage {
         return toCandidate(version, hasOpenIntent,
                 version.value().attributes() == 0
                         ? ObjectAttributes.NONE
-                        : VersionTable.loadVersion(file, version).head().attributes(),
+                        : AttributeTable.loadVersion(file, version).head().attributes(),
                 ReadTable.find(file, version));
     }
 

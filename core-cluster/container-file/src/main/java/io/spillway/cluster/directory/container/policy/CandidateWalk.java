@@ -11,7 +11,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.CandidateFilter;
 import io.spillway.cluster.directory.command.RemoteCalls;
-import io.spillway.cluster.directory.container.KeyRange;
+import io.spillway.cluster.directory.container.schema.KeyRange;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.predicate.Pushdown;

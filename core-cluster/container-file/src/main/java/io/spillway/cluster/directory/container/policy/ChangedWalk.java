@@ -16,7 +16,7 @@ import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.IncrementalScan;
 import io.spillway.cluster.api.transition.Candidates.Review;
 import io.spillway.cluster.directory.command.RemoteCalls;
-import io.spillway.cluster.directory.container.KeyRange;
+import io.spillway.cluster.directory.container.schema.KeyRange;
 import io.spillway.cluster.directory.container.version.FileTimeTable;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.policy.fact.Facts.ElapsedFact;

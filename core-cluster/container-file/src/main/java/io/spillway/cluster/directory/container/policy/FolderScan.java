@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 
-import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.schema.Ids;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 import io.spillway.policy.fact.Folder;

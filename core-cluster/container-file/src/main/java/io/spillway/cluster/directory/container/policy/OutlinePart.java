@@ -16,7 +16,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.transition.Candidates.Outline;
 import io.spillway.cluster.directory.command.RemoteCalls;
-import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.schema.Ids;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;

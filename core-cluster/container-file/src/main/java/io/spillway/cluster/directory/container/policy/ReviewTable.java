@@ -6,7 +6,7 @@ import java.util.List;
 
 import io.spillway.cluster.api.transition.Candidates.Review;
 import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 

@@ -4,7 +4,8 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.change.ChangeTable;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
 
@@ -27,7 +28,7 @@ public final class LifecycleTable {
     }
 
     public static Outcome store(Transaction tx, Optional<StoredLifecycle> lifecycle) {
-        tx.recordSettings();
+        ChangeTable.recordSettings(tx);
         replace(tx, lifecycle.map(stored -> new StoredLifecycle(stored.document(), stored.smallObjects(),
                 tx.header().lastChange)));
         return new Outcome.Done();

@@ -7,8 +7,9 @@ import java.util.stream.Collectors;
 import io.spillway.cluster.api.event.NotificationRule;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.command.Cbor;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.site.ChangeTable;
+import io.spillway.cluster.directory.container.change.ChangeTable;
+import io.spillway.cluster.directory.container.change.FollowerTable;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /** The container's notification rules. Each destination that a rule names is a follower of the change log. */
@@ -28,11 +29,11 @@ public final class NotificationTable {
     public static Outcome store(Transaction tx, List<NotificationRule> rules) {
         Set<String> before = followerNames(load(tx.file()));
         replace(tx, rules);
-        tx.recordSettings();
+        ChangeTable.recordSettings(tx);
         Set<String> now = followerNames(rules);
         before.stream().filter(follower -> !now.contains(follower)).sorted()
-                .forEach(follower -> ChangeTable.removeFollower(tx, follower));
-        now.stream().sorted().forEach(follower -> ChangeTable.addFollower(tx, follower));
+                .forEach(follower -> FollowerTable.removeFollower(tx, follower));
+        now.stream().sorted().forEach(follower -> FollowerTable.addFollower(tx, follower));
         return new Outcome.Done();
     }
 

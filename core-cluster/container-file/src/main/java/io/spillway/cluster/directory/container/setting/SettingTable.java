@@ -8,7 +8,8 @@ import io.spillway.cluster.api.registry.ContainerDocuments;
 import io.spillway.cluster.directory.FileCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
-import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.change.ChangeTable;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /** The container's settings documents, one of each kind.  */
@@ -39,7 +40,7 @@ public final class SettingTable {
         return finish(tx);
     }
 
-    public static void put(Transaction tx, String kind, Optional<String> document) {
+    static void put(Transaction tx, String kind, Optional<String> document) {
         tx.header().newDocuments = true;
         tx.file().update("DELETE FROM setting WHERE kind=?", kind);
         document.ifPresent(text -> insert(tx, kind, text));
@@ -53,7 +54,7 @@ public final class SettingTable {
         if (bytes > ContainerDocuments.MAX_TOTAL_BYTES) {
             return new Outcome.Refused(new Refusal.TooLarge(bytes, ContainerDocuments.MAX_TOTAL_BYTES));
         }
-        tx.recordSettings();
+        ChangeTable.recordSettings(tx);
         return new Outcome.Done();
     }
 

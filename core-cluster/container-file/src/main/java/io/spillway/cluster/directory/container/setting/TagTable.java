@@ -6,7 +6,8 @@ import java.util.Map;
 
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.change.ChangeTable;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /** The container's tags. An object's tags are stored in its version's row. */
@@ -27,7 +28,7 @@ public final class TagTable {
 
     public static Outcome store(Transaction tx, Tags tags) {
         replace(tx, tags);
-        tx.recordSettings();
+        ChangeTable.recordSettings(tx);
         return new Outcome.Done();
     }
 

@@ -18,15 +18,17 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.StreamCommand.ApplyDivergent;
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.change.ChangeTable;
 import io.spillway.cluster.directory.container.history.VersionGaps;
+import io.spillway.cluster.directory.container.object.ObjectCommands;
+import io.spillway.cluster.directory.container.policy.Exemptions;
+import io.spillway.cluster.directory.container.setting.BucketVersioning;
 import io.spillway.cluster.directory.container.setting.LifecycleTable;
 import io.spillway.cluster.directory.container.setting.NotificationTable;
 import io.spillway.cluster.directory.container.setting.SettingTable;
 import io.spillway.cluster.directory.container.setting.TagTable;
-import io.spillway.cluster.directory.container.version.LedgerEntries;
-import io.spillway.cluster.directory.container.version.ObjectCommands;
+import io.spillway.cluster.directory.container.transaction.Header;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 import io.spillway.cluster.directory.container.version.VersionLock;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionTable;
@@ -91,10 +93,10 @@ public final class DivergentReplay {
                 enableLocking(tx, ObjectLock.Settings.NO_DEFAULT_RETENTION);
             }
             if (stronger.terms().freed().isPresent()) {
-                LedgerEntries.keepVersions(tx);
+                BucketVersioning.keepVersions(tx);
             }
             row.withValue(tx, row.value().withLock(stronger)).update(tx);
-            tx.recordChange(Change.Kind.LOCK, row);
+            ChangeTable.recordChange(tx, Change.Kind.LOCK, row);
         }
         return new Outcome.Done();
     }
@@ -104,7 +106,7 @@ public final class DivergentReplay {
         if (tx.header().locking == null) {
             setVersioning(tx, Versioning.ENABLED);
             tx.header().locking = locking;
-            tx.recordSettings();
+            ChangeTable.recordSettings(tx);
         }
     }
 
@@ -129,10 +131,10 @@ public final class DivergentReplay {
         header.maxObjects = settings.mostObjects().orElse(null);
         header.maxBytes = settings.mostBytes().orElse(null);
         TagTable.replace(tx, settings.tags());
-        boolean hasLedger = LedgerEntries.mustKeepVersions(tx);
+        boolean hasLedger = BucketVersioning.mustKeepVersions(tx);
         SettingTable.replace(tx, settings.documents().orElse(Map.of()));
         if (hasLedger) {
-            LedgerEntries.keepVersions(tx);
+            BucketVersioning.keepVersions(tx);
         }
         if (!settings.lifecycle().equals(LifecycleTable.find(tx.file()))) {
             Outcome _ = LifecycleTable.store(tx, settings.lifecycle());

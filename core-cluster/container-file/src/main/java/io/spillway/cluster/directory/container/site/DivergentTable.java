@@ -24,16 +24,18 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.StreamCommand;
 import io.spillway.cluster.directory.command.Cbor;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.KeyRange;
-import io.spillway.cluster.directory.container.ReplayRule;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.policy.ExpiredTable;
-import io.spillway.cluster.directory.container.version.Listings;
-import io.spillway.cluster.directory.container.version.Renames;
+import io.spillway.cluster.directory.container.change.ChangeTable;
+import io.spillway.cluster.directory.container.object.Listings;
+import io.spillway.cluster.directory.container.schema.Ids;
+import io.spillway.cluster.directory.container.schema.KeyRange;
+import io.spillway.cluster.directory.container.transaction.ReplayRule;
+import io.spillway.cluster.directory.container.transaction.Transaction;
+import io.spillway.cluster.directory.container.version.AttributeTable;
+import io.spillway.cluster.directory.container.version.ExpiredTable;
 import io.spillway.cluster.directory.container.version.VersionLock;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionTable;
+import io.spillway.cluster.directory.container.versioning.VersionRetirement;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 
@@ -110,7 +112,7 @@ public final class DivergentTable {
             case ACL -> Optional.of(Kind.ACL);
             case MARKER -> Optional.of(Kind.MARKER);
             // A rename is rolled back whole. Replaying its delete alone would destroy the object.
-            case DELETE -> Renames.isRenameSource(change) ? Optional.empty() : Optional.of(Kind.DELETE);
+            case DELETE -> ChangeTable.isRenameSource(change) ? Optional.empty() : Optional.of(Kind.DELETE);
             case SETTINGS -> Optional.of(Kind.SETTINGS);
             case PUT, MISSED, TIERED, RELEASED, RECALLED, RESTORING, RESTORED, STORED -> Optional.empty();
         };
@@ -173,7 +175,7 @@ public final class DivergentTable {
     }
 
     private static ObjectHead loadObjectHead(Transaction tx, VersionRow row) {
-        return VersionTable.loadVersion(tx.file(), row).head();
+        return AttributeTable.loadVersion(tx.file(), row).head();
     }
 
     /**
@@ -192,7 +194,7 @@ public final class DivergentTable {
         }
         VersionRow locked = row.withValue(tx,
                 row.value().withLock(row.value().lock().withStricterTerms(tx, lock.terms())));
-        ExpiredTable.setAsideDivergent(tx, List.of(locked));
+        VersionRetirement.setAsideDivergent(tx, List.of(locked));
         return true;
     }
 

@@ -16,10 +16,10 @@ import io.spillway.cluster.directory.ObjectHead;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.StreamCommand.StartWriting;
 import io.spillway.cluster.directory.WriteId;
-import io.spillway.cluster.directory.container.ContainerApplier;
-import io.spillway.cluster.directory.container.ContainerSchema;
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.object.ObjectCommands;
+import io.spillway.cluster.directory.container.schema.ContainerSchema;
+import io.spillway.cluster.directory.container.transaction.Header;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -45,8 +45,8 @@ public final class FailoverRehearsal {
             file.update("BEGIN IMMEDIATE");
             Header header = Header.load(file);
             Transaction tx = new Transaction(file, header, header.lastOperationMillis);
-            require(ReplicationCommands.promote(tx, new StartWriting(header.ref, 0, site, Optional.empty())));
-            require(ContainerApplier.apply(tx,
+            require(RoleCommands.promote(tx, new StartWriting(header.ref, 0, site, Optional.empty())));
+            require(ObjectCommands.commit(tx,
                     new CommitObject(header.ref, WriteId.of(version), version, head, List.of(),
                             WriteCondition.IF_ABSENT, graces)));
             header.store(file);

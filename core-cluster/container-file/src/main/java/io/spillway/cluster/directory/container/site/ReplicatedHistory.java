@@ -10,14 +10,15 @@ import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.SectionHistory;
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.ReplayRule;
-import io.spillway.cluster.directory.container.Transaction;
 import io.spillway.cluster.directory.container.history.HistoryActivity;
 import io.spillway.cluster.directory.container.history.HistoryClock;
-import io.spillway.cluster.directory.container.history.HistoryLog;
 import io.spillway.cluster.directory.container.history.HistoryNotes;
-import io.spillway.cluster.directory.container.history.ProtectionRow;
+import io.spillway.cluster.directory.container.history.HistoryTable;
+import io.spillway.cluster.directory.container.history.UnprotectedTable;
+import io.spillway.cluster.directory.container.transaction.Header;
+import io.spillway.cluster.directory.container.transaction.ProtectionRow;
+import io.spillway.cluster.directory.container.transaction.ReplayRule;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**
@@ -49,7 +50,7 @@ public final class ReplicatedHistory {
         private final long keep;
         private final long from;
         private final List<SectionHistory.Event> events = new ArrayList<>();
-        private final Deque<HistoryLog.Event> ahead = new ArrayDeque<>();
+        private final Deque<HistoryTable.Event> ahead = new ArrayDeque<>();
         private long cursor = -1;
         private boolean complete = true;
 
@@ -69,7 +70,7 @@ public final class ReplicatedHistory {
             complete &= change.time().toEpochMilli() > protection.since();
             int bytes = 0;
             while (hasNext() && ahead.element().change() <= change.position()) {
-                HistoryLog.Event event = ahead.remove();
+                HistoryTable.Event event = ahead.remove();
                 Optional<byte[]> before = Optional.ofNullable(event.before());
                 events.add(new SectionHistory.Event(event.time(), event.key(), event.version(), event.kind().ordinal(),
                         event.position(), before));
@@ -80,8 +81,8 @@ public final class ReplicatedHistory {
 
         private boolean hasNext() {
             if (ahead.isEmpty()) {
-                cursor = cursor < 0 ? HistoryLog.lastUpToChange(file, from, protection.since()) : cursor;
-                ahead.addAll(HistoryLog.listAfter(file, cursor, PAGE_SIZE));
+                cursor = cursor < 0 ? HistoryTable.lastUpToChange(file, from, protection.since()) : cursor;
+                ahead.addAll(HistoryTable.listAfter(file, cursor, PAGE_SIZE));
                 cursor = ahead.isEmpty() ? cursor : ahead.getLast().seq();
             }
             return !ahead.isEmpty();
@@ -95,7 +96,7 @@ public final class ReplicatedHistory {
                     ? List.of()
                     : HistoryActivity.busiestMinutes(file, events.getFirst().time(), events.getLast().time(),
                             MAX_ACTIVITY_ROWS);
-            return Optional.of(new SectionHistory(keep, complete, to == header.lastChange, HistoryLog.lastTime(file),
+            return Optional.of(new SectionHistory(keep, complete, to == header.lastChange, HistoryTable.lastTime(file),
                     List.copyOf(events), activity, HistoryClock.faults(file), HistoryActivity.loadChangeWaves(file),
                     PURGE.find(file, 0).filter(purge -> purge.position > from && purge.position <= to)
                             .map(Purge::before)));
@@ -131,10 +132,10 @@ public final class ReplicatedHistory {
                 || REPLICA.find(tx.file(), 0).filter(replica -> replica.position == section.from()).isEmpty()) {
             ProtectionRow.of(tx).withStart(Math.max(tx.commitTime(), sent.latest())).store(tx);
         }
-        long seq = HistoryLog.lastSequence(tx.file());
+        long seq = HistoryTable.lastSequence(tx.file());
         for (SectionHistory.Event event : sent.events()) {
-            new HistoryLog.Event(++seq, event.time(), event.key(), event.version(),
-                    HistoryLog.Kind.values()[event.kind()], event.position(), event.before().orElse(null)).store(tx);
+            new HistoryTable.Event(++seq, event.time(), event.key(), event.version(),
+                    HistoryTable.Kind.values()[event.kind()], event.position(), event.before().orElse(null)).store(tx);
         }
         HistoryActivity.applyReplicated(tx, sent.activity(), sent.waves());
         REPLICA.put(tx, 0, new Replica(section.to(), sent.caughtUp()));
@@ -147,13 +148,13 @@ public final class ReplicatedHistory {
         } else {
             ProtectionRow.restartHistory(tx);
         }
-        ProtectionRow.restartCopies(tx);
+        UnprotectedTable.restartCopies(tx);
     }
 
     /** Forgets the events of divergent changes, whose positions will be given again. The history then starts again. */
     static void rewind(Transaction tx, long position) {
         if (!tx.replays(ReplayRule.PLAIN_HISTORY) && position < tx.header().lastChange) {
-            HistoryLog.removeAfter(tx, HistoryLog.lastUpToChange(tx.file(), position, 0));
+            HistoryTable.removeAfter(tx, HistoryTable.lastUpToChange(tx.file(), position, 0));
             REPLICA.removeFrom(tx, 0);
             PURGE.removeFrom(tx, 0);
         }
@@ -168,6 +169,6 @@ public final class ReplicatedHistory {
             REPLICA.removeFrom(tx, 0);
             ProtectionRow.of(tx).inheritedUntil(tx.timeAfter(History.SHORTENING_DELAY)).store(tx);
         }
-        ProtectionRow.restartCopies(tx);
+        UnprotectedTable.restartCopies(tx);
     }
 }

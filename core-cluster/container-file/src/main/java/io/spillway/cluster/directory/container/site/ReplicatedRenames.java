@@ -8,11 +8,13 @@ import java.util.function.Consumer;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.Item;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.version.Renames;
+import io.spillway.cluster.directory.container.transaction.Transaction;
+import io.spillway.cluster.directory.container.version.RenameTable;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionRow.RowTable;
 import io.spillway.cluster.directory.container.version.VersionTable;
+import io.spillway.cluster.directory.container.versioning.VersionWriter;
+
 /**
  * Moves the versions that a secondary holds to the keys that they have at the primary, before a section's items are
  * applied.
@@ -34,7 +36,7 @@ final class ReplicatedRenames {
             VersionTable.findRowAnywhere(tx.file(), wanted.origin(), wanted.version())
                     .filter(row -> !row.key().equals(wanted.key()) || row.value().stamp() != wanted.stamp())
                     .ifPresent(row -> {
-                        row.delete(tx);
+                        VersionWriter.delete(tx, row);
                         changed.accept(row.key());
                         moved.add(new Moved(row.withKeyAndStamp(tx, wanted.key(), wanted.stamp()), wanted.origin()));
                     });
@@ -47,19 +49,19 @@ final class ReplicatedRenames {
                 row = row.inTable(RowTable.FORMER);
                 changed.accept(row.key());
             }
-            Renames.insert(tx, row, each.origin);
+            VersionWriter.insertRenamed(tx, row, each.origin);
         }
     }
 
     /** Lists the renames to apply, including the reversal of those that only this site made as a former primary. */
     private static List<Section.Renamed> renamesToApply(Transaction tx, Section section) {
         List<Section.Renamed> wanted = new ArrayList<>(section.renamed().orElse(List.of()));
-        boolean renamedHere = Renames.hasRenames(tx.file());
+        boolean renamedHere = RenameTable.hasRenames(tx.file());
         for (Item item : section.items()) {
             if (item instanceof Item.Version version) {
                 version.origin()
                         .or(() -> renamedHere
-                                ? Renames.find(tx.file(), version.version()).map(Renames.Keys::origin)
+                                ? RenameTable.find(tx.file(), version.version()).map(RenameTable.Keys::origin)
                                 : Optional.empty())
                         .ifPresent(origin -> wanted
                                 .add(new Section.Renamed(version.version(), origin, version.key(), version.stamp())));

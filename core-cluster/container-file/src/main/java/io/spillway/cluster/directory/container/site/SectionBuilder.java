@@ -24,10 +24,14 @@ import io.spillway.cluster.directory.Section.Item;
 import io.spillway.cluster.directory.Section.Settings;
 import io.spillway.cluster.directory.Section.Stretch;
 import io.spillway.cluster.directory.command.Cbor;
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.KeyRange;
-import io.spillway.cluster.directory.container.version.Listings;
-import io.spillway.cluster.directory.container.version.Renames;
+import io.spillway.cluster.directory.container.change.ChangeTable;
+import io.spillway.cluster.directory.container.change.FollowerTable;
+import io.spillway.cluster.directory.container.change.ReplicationProgressRow;
+import io.spillway.cluster.directory.container.object.Listings;
+import io.spillway.cluster.directory.container.schema.KeyRange;
+import io.spillway.cluster.directory.container.transaction.EpochTable;
+import io.spillway.cluster.directory.container.transaction.Header;
+import io.spillway.cluster.directory.container.version.RenameTable;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -67,18 +71,12 @@ public final class SectionBuilder {
     /** The first object that an ordered section needs but cannot send now. */
     private Optional<Item> blocker = Optional.empty();
 
-    record SlotKey(ObjectKey key, VersionId slot) {
-        static SlotKey of(Slot changed) {
-            return new SlotKey(changed.key(), changed.publicId().orElse(VersionId.NULL));
-        }
-    }
-
     private SectionBuilder(Database file, Ask request) {
         this.file = file;
         this.header = Header.load(file);
         this.request = request;
         this.history = new ReplicatedHistory.Outgoing(file, header, request.there().received());
-        this.hasRenames = Renames.hasRenames(file);
+        this.hasRenames = RenameTable.hasRenames(file);
         this.hasSlotsWithoutData = ReplicationProgressRow.countLate(file) > 0;
         this.slots = new SlotExporter(file, request.follower(), request.readable(), request.unsendable());
     }
@@ -108,7 +106,7 @@ public final class SectionBuilder {
     }
 
     private Optional<Section> buildNext() {
-        Optional<ChangeTable.Follower> follower = ChangeTable.followers(file).stream()
+        Optional<FollowerTable.Follower> follower = FollowerTable.followers(file).stream()
                 .filter(each -> each.name().equals(request.follower())).findFirst();
         if (follower.isEmpty()) {
             return Optional.empty();
@@ -287,14 +285,10 @@ public final class SectionBuilder {
         for (VersionRow row : rows) {
             addSlot(row.key(), row.publicId(), Optional.of(row));
             if (isFull() && row != rows.getLast()) {
-                return Optional.of(listingPositionOf(row));
+                return Optional.of(Listings.listingPositionOf(row));
             }
         }
-        return rows.size() < MAX_ROWS ? Optional.empty() : Optional.of(listingPositionOf(rows.getLast()));
-    }
-
-    static Mark listingPositionOf(VersionRow row) {
-        return new Mark(row.key(), row.value().stamp());
+        return rows.size() < MAX_ROWS ? Optional.empty() : Optional.of(Listings.listingPositionOf(rows.getLast()));
     }
 
     private void addSlot(ObjectKey key, VersionId slot) {
@@ -333,7 +327,7 @@ public final class SectionBuilder {
         long bound = bytes + request.most() / 4L;
         Deque<ObjectKey> keys = new ArrayDeque<>(List.of(key));
         while (hasRenames && !keys.isEmpty()) {
-            for (Section.Renamed left : Renames.renamesFrom(file, keys.remove(), request.there().received())) {
+            for (Section.Renamed left : ChangeTable.renamesFrom(file, keys.remove(), request.there().received())) {
                 if (bytes <= bound && renamed.putIfAbsent(left.version(), left) == null) {
                     bytes += Cbor.encode(left).length;
                     keys.add(left.key());

@@ -13,10 +13,10 @@ import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.directory.Rewrites;
 import io.spillway.cluster.directory.Section;
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.site.SectionBuilder.SlotKey;
-import io.spillway.cluster.directory.container.version.Renames;
+import io.spillway.cluster.directory.container.change.ChangeTable;
+import io.spillway.cluster.directory.container.schema.Ids;
+import io.spillway.cluster.directory.container.transaction.EpochTable;
+import io.spillway.cluster.directory.container.transaction.Header;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**
@@ -137,8 +137,8 @@ public final class SectionOrder {
 
     /** Keeps a section from being shown in the middle of a rename, which takes two changes for each object. */
     void endAfter(Change last, Optional<Change> next) {
-        if (Renames.isRenameSource(last) || last.origin().way() == Origin.Way.COPY && next
-                .map(following -> Renames.isRenameSource(following) && following.time().equals(last.time()))
+        if (ChangeTable.isRenameSource(last) || last.origin().way() == Origin.Way.COPY && next
+                .map(following -> ChangeTable.isRenameSource(following) && following.time().equals(last.time()))
                 .orElse(true)) {
             waitFor(last.position() + 1);
         }

@@ -11,12 +11,11 @@ import io.spillway.cluster.api.change.ChangeLog.Mark;
 import io.spillway.cluster.api.digest.Digests;
 import io.spillway.cluster.directory.Section.Check;
 import io.spillway.cluster.directory.Section.Stretch;
-import io.spillway.cluster.directory.container.Header;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.KeyRange;
+import io.spillway.cluster.directory.container.object.Listings;
+import io.spillway.cluster.directory.container.schema.Ids;
+import io.spillway.cluster.directory.container.transaction.Header;
 import io.spillway.cluster.directory.container.version.ExtrasCodec;
-import io.spillway.cluster.directory.container.version.LedgerEntries;
-import io.spillway.cluster.directory.container.version.Listings;
+import io.spillway.cluster.directory.container.version.VersionLock;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.sqlite.Database;
 
@@ -41,40 +40,32 @@ public final class SlotDigest {
     /** Digests up to {@code limit} slots after a mark. */
     public static Check of(Database file, Optional<Mark> after, int limit) {
         SlotDigest digest = new SlotDigest();
-        List<VersionRow> rows = listVersionsAfter(file, after, limit);
+        List<VersionRow> rows = Listings.listVersionsAfter(file, after, limit);
         rows.forEach(row -> digest.add(file, row));
         return digest.toCheckResult(file,
                 new Stretch(after,
                         rows.size() < limit
                                 ? Optional.empty()
-                                : Optional.of(SectionBuilder.listingPositionOf(rows.getLast()))));
+                                : Optional.of(Listings.listingPositionOf(rows.getLast()))));
     }
 
     /** Digests all slots in a key range. */
     public static Check of(Database file, Stretch stretch) {
         SlotDigest digest = new SlotDigest();
         Optional<Mark> after = stretch.after();
-        List<VersionRow> page = listVersionsAfter(file, after, PAGE_SIZE);
+        List<VersionRow> page = Listings.listVersionsAfter(file, after, PAGE_SIZE);
         boolean inside = true;
         while (inside && !page.isEmpty()) {
             for (VersionRow row : page) {
-                inside = inside && stretch.last().filter(last -> ReplicationCommands.isAfter(row, last)).isEmpty();
+                inside = inside && stretch.last().filter(last -> Listings.isAfter(row, last)).isEmpty();
                 if (inside) {
                     digest.add(file, row);
                 }
             }
-            after = Optional.of(SectionBuilder.listingPositionOf(page.getLast()));
-            page = listVersionsAfter(file, after, PAGE_SIZE);
+            after = Optional.of(Listings.listingPositionOf(page.getLast()));
+            page = Listings.listVersionsAfter(file, after, PAGE_SIZE);
         }
         return digest.toCheckResult(file, stretch);
-    }
-
-    private static List<VersionRow> listVersionsAfter(Database file, Optional<Mark> after, int limit) {
-        return after.isEmpty()
-                ? Listings.listVersionRows(file, new byte[0], KeyRange.afterAllKeys(), limit)
-                : Listings.listVersionRows(file, after.get().key().utf8(), after.get().position(),
-                        KeyRange.afterAllKeys(),
-                        limit);
     }
 
     private Check toCheckResult(Database file, Stretch stretch) {
@@ -116,7 +107,7 @@ public final class SlotDigest {
         add(Ids.utf8(value.policy()));
         add(Ids.utf8(value.lock().terms().retention().map(retention -> retention.mode().name()).orElse("")));
         add(Ids.utf8(value.lock().terms().hold().map(Enum::name).orElse("")));
-        value.lock().terms().freed().ifPresent(entry -> add(LedgerEntries.encode(entry)));
+        value.lock().terms().freed().ifPresent(entry -> add(VersionLock.encodeLedgerEntry(entry)));
         new TreeMap<>(value.tags().pairs()).forEach((name, text) -> {
             add(Ids.utf8(name));
             add(Ids.utf8(text));

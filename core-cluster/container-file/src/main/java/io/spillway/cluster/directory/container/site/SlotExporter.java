@@ -22,17 +22,18 @@ import io.spillway.cluster.directory.Section.Item;
 import io.spillway.cluster.directory.Section.Pointer;
 import io.spillway.cluster.directory.Section.Settings;
 import io.spillway.cluster.directory.command.Cbor;
-import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.change.FollowerTable;
+import io.spillway.cluster.directory.container.intent.IntentTable;
 import io.spillway.cluster.directory.container.location.MetachunkTable;
 import io.spillway.cluster.directory.container.location.VerificationTable;
-import io.spillway.cluster.directory.container.move.IntentCommands;
-import io.spillway.cluster.directory.container.move.IntentTable;
-import io.spillway.cluster.directory.container.policy.ReadTable;
 import io.spillway.cluster.directory.container.setting.LifecycleTable;
 import io.spillway.cluster.directory.container.setting.NotificationTable;
 import io.spillway.cluster.directory.container.setting.SettingTable;
 import io.spillway.cluster.directory.container.setting.TagTable;
-import io.spillway.cluster.directory.container.version.Renames;
+import io.spillway.cluster.directory.container.transaction.Header;
+import io.spillway.cluster.directory.container.version.AttributeTable;
+import io.spillway.cluster.directory.container.version.ReadTable;
+import io.spillway.cluster.directory.container.version.RenameTable;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionRow.Placement;
 import io.spillway.cluster.directory.container.version.VersionTable;
@@ -55,8 +56,8 @@ public final class SlotExporter {
         this.file = file;
         this.readable = readable;
         this.unsendable = unsendable;
-        this.hasRenames = Renames.hasRenames(file);
-        this.sendsPointers = !readable.isEmpty() && ChangeTable.followers(file).stream()
+        this.hasRenames = RenameTable.hasRenames(file);
+        this.sendsPointers = !readable.isEmpty() && FollowerTable.followers(file).stream()
                 .anyMatch(each -> each.name().equals(follower) && each.points() && !each.dropped());
     }
 
@@ -93,11 +94,11 @@ public final class SlotExporter {
         if (body.filter(small -> !hasValidChecksum(small)).isPresent()) {
             return new Item.Late(row.key(), row.publicId(), Section.DAMAGED_REASON);
         }
-        ObjectVersion version = VersionTable.loadVersion(file, row);
+        ObjectVersion version = AttributeTable.loadVersion(file, row);
         return new Item.Version(version.head(), row.version(), row.value().named(), row.value().stamp(),
                 Instant.ofEpochMilli(row.created()), row.modified(), row.digest(), row.value().metachunks(), body,
                 remotePointerOf(row),
-                hasRenames ? Renames.find(file, row.version()).map(Renames.Keys::origin) : Optional.empty(),
+                hasRenames ? RenameTable.find(file, row.version()).map(RenameTable.Keys::origin) : Optional.empty(),
                 Optional.ofNullable(row.exemptUntil()).map(Instant::ofEpochMilli),
                 Optional.ofNullable(row.lastRead()).map(Instant::ofEpochMilli), ReadTable.find(file, row));
     }
@@ -115,7 +116,7 @@ public final class SlotExporter {
                         MetachunkTable.listFromOffset(file, row.rawId(), 0, 1).getFirst(),
                         IntentTable.findLatestForVersion(file, row.version())
                                 .filter(move -> move.movement() instanceof Movement.Tier)
-                                .map(move -> IntentCommands.withState(move, new Planned()))));
+                                .map(move -> IntentTable.withState(move, new Planned()))));
     }
 
     /** Verifies the checksum of an inline body, which is a single block. */

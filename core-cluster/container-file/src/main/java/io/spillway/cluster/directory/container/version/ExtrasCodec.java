@@ -13,8 +13,7 @@ import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.SortedPairs;
 import io.spillway.cluster.directory.command.Cbor;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.version.VersionTable.Extras;
+import io.spillway.cluster.directory.container.schema.Ids;
 
 /**
  * Encodes a version's attributes. Those of an imported file take less than half the bytes of CBOR, which rows from before
@@ -36,7 +35,7 @@ public final class ExtrasCodec {
 
     private ExtrasCodec() {}
 
-    public static byte[] encode(Extras extras) {
+    static byte[] encode(Extras extras) {
         var out = new ByteArrayOutputStream(256);
         out.write(COMPACT_FORMAT_MARKER);
         writePairs(out, extras.attributes().headers());
@@ -56,7 +55,7 @@ public final class ExtrasCodec {
         return stored[0] == COMPACT_FORMAT_MARKER ? Cbor.encode(decode(stored)) : stored;
     }
 
-    public static Extras decode(byte[] bytes) {
+    static Extras decode(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         if (in.get() != COMPACT_FORMAT_MARKER) {
             return Cbor.decode(bytes, Extras.class);

@@ -7,10 +7,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 import io.spillway.cluster.api.object.FileTimes;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.KeyRange;
-import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.schema.Ids;
+import io.spillway.cluster.directory.container.schema.KeyRange;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.RowWrite;
 
@@ -40,20 +41,20 @@ public final class FileTimeTable {
     }
 
     /** Indexes a current version that is new or has new metadata. */
-    static void insert(Transaction tx, VersionRow version, Map<String, String> metadata) {
+    public static void insert(Transaction tx, VersionRow version, Map<String, String> metadata) {
         FileTimes.mtime(metadata).map(Instant::toEpochMilli).filter(time -> time != version.created())
                 .ifPresent(time -> tx.file().write(REPLACE, version.rawId(),
                         version.keyBytes(), time));
     }
 
     /** Indexes a version that has become current, from its stored metadata. */
-    static void insert(Transaction tx, VersionRow version) {
+    public static void insert(Transaction tx, VersionRow version) {
         if (version.value().attributes() != 0) {
-            insert(tx, version, VersionTable.loadUserMetadata(tx.file(), version));
+            insert(tx, version, AttributeTable.loadUserMetadata(tx.file(), version));
         }
     }
 
-    static void delete(Transaction tx, VersionRow version) {
+    public static void delete(Transaction tx, VersionRow version) {
         if (version.value().attributes() != 0) {
             tx.file().update("DELETE FROM file_time WHERE version=?", version.rawId());
         }
@@ -72,5 +73,12 @@ public final class FileTimeTable {
             }
         });
         return new Outcome.Done();
+    }
+
+    public static void reindex(Transaction tx, VersionRow row, ObjectAttributes attributes) {
+        if (row.isCurrent()) {
+            delete(tx, row);
+            insert(tx, row, attributes.metadata());
+        }
     }
 }

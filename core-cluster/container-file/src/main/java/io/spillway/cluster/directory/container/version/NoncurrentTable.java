@@ -3,21 +3,12 @@ package io.spillway.cluster.directory.container.version;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
-import io.spillway.cluster.api.object.Containers.Versioning;
-import io.spillway.cluster.api.object.Tags;
-import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.ObjectVersion;
-import io.spillway.cluster.directory.Section.Item;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.history.HistoryBatches;
-import io.spillway.cluster.directory.container.version.VersionRow.Placement;
+import io.spillway.cluster.directory.container.schema.Ids;
 import io.spillway.cluster.directory.container.version.VersionRow.RowTable;
-import io.spillway.cluster.directory.container.version.VersionRow.Value;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 
@@ -32,7 +23,6 @@ public final class NoncurrentTable {
     private static final String SELECT_ROW = "SELECT " + COLUMNS + " FROM former v ";
     private static final String SELECT_WITH_ATTRIBUTES = "SELECT " + COLUMNS
             + ", a.value FROM former v LEFT JOIN attributes a ON a.version=v.version ";
-    private static final byte[] NO_DIGEST = new byte[32];
 
     private NoncurrentTable() {}
 
@@ -58,7 +48,7 @@ public final class NoncurrentTable {
             VersionRow narrow = read(row);
             return narrow.isMarker()
                     ? Optional.<ObjectVersion>empty()
-                    : Optional.of(VersionTable.loadVersion(narrow, row, 12));
+                    : Optional.of(AttributeTable.loadVersion(narrow, row, 12));
         }, key, version).flatMap(found -> found);
     }
 
@@ -99,64 +89,5 @@ public final class NoncurrentTable {
     public static List<VersionRow> listAfter(Database file, byte[] version, int limit) {
         return file.queryAll(SELECT_ROW + "INDEXED BY former_version WHERE v.version>? ORDER BY v.version LIMIT ?",
                 NoncurrentTable::read, version, limit);
-    }
-
-    /**
-     * Prepares a key for a new version. The overwritten version is removed, and a surviving current version becomes
-     * noncurrent.
-     */
-    public static void supersede(Transaction tx, ObjectKey key, Optional<VersionRow> current, Graces graces) {
-        supersede(tx, key, current, gone -> HistoryBatches.retireOverwritten(tx, gone, graces));
-    }
-
-    /**
-     * Prepares a key for a new version.
-     *
-     * @param dispose disposes of the overwritten version
-     */
-    public static void supersede(Transaction tx, ObjectKey key, Optional<VersionRow> current,
-            Consumer<VersionRow> dispose) {
-        Optional<VersionRow> replaced = switch (tx.header().versioning) {
-            case OFF -> current;
-            case ENABLED -> Optional.empty();
-            case SUSPENDED ->
-                current.filter(found -> !found.value().named()).or(() -> find(tx.file(), key, VersionId.NULL));
-        };
-        replaced.ifPresent(dispose);
-        if (current.isPresent() && (replaced.isEmpty() || !replaced.get().isCurrent())) {
-            toggleCurrent(tx, current.get());
-        }
-    }
-
-    /** Makes a key's newest remaining version current, unless it is a delete marker. */
-    public static void promoteLatest(Transaction tx, ObjectKey key) {
-        findNewest(tx.file(), key).filter(latest -> !latest.isMarker())
-                // Mark the version as touched, so that policies evaluate it again.
-                .ifPresent(latest -> toggleCurrent(tx, latest.withTouchTime(tx)));
-    }
-
-    /** Makes a current version noncurrent, or a noncurrent version current. */
-    public static void toggleCurrent(Transaction tx, VersionRow row) {
-        row.delete(tx);
-        row.inTable(row.isCurrent() ? RowTable.FORMER : RowTable.CURRENT).insert(tx);
-    }
-
-    /** Makes a delete marker the latest of its key. */
-    public static VersionRow addDeleteMarker(Transaction tx, ObjectKey key, VersionId marker) {
-        return insertMarker(tx, new Item.Marker(key, marker, tx.header().versioning == Versioning.ENABLED,
-                tx.nextStamp(),
-                tx.date(), tx.origin().by()));
-    }
-
-    /** Stores a delete marker as another site has it. */
-    public static VersionRow insertMarker(Transaction tx, Item.Marker marker) {
-        long time = marker.modified().toEpochMilli();
-        VersionRow row = new VersionRow(marker.key().utf8(), Ids.toBytes(marker.version()), 0, time, null, null, null,
-                new Value("", marker.by(), NO_DIGEST, 0, marker.stamp(), marker.named(), time, 0, Placement.MARKER,
-                        null, null,
-                        VersionLock.NONE, Tags.NONE),
-                RowTable.FORMER);
-        row.insert(tx);
-        return row;
     }
 }

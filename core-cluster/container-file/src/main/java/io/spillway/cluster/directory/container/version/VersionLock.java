@@ -6,22 +6,15 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 
-import io.spillway.cluster.api.change.ChangeLog.Change;
-import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.LedgerEntry;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectLock.Bypass;
 import io.spillway.cluster.api.object.ObjectLock.LegalHold;
 import io.spillway.cluster.api.object.ObjectLock.Mode;
 import io.spillway.cluster.api.object.ObjectLock.Retention;
-import io.spillway.cluster.api.transition.Expiry;
-import io.spillway.cluster.directory.FileCommand.LockContainer;
-import io.spillway.cluster.directory.ObjectCommand.LockObject;
-import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
-import io.spillway.cluster.directory.TieringCommand;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.history.VersionGaps;
+import io.spillway.cluster.directory.container.schema.Ids;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 
 /**
  * A version's stored Object Lock, and the rules for setting and enforcing it. A retention ends only when log time
@@ -37,6 +30,8 @@ public record VersionLock(ObjectLock terms, long ends) {
     private static final int FREED_FLAG = 0x10;
     private static final List<Mode> MODES = List.of(Mode.GOVERNANCE, Mode.COMPLIANCE);
     private static final List<LegalHold> HOLDS = List.of(LegalHold.OFF, LegalHold.ON);
+    private static final int DOUBTFUL_FLAG = 1;
+    private static final int DELETABLE_FLAG = 2;
 
     static VersionLock read(ByteBuffer value) {
         int mode = value.get();
@@ -47,20 +42,20 @@ public record VersionLock(ObjectLock terms, long ends) {
         return new VersionLock(new ObjectLock(
                 mode == 0 ? Optional.empty() : Optional.of(new Retention(MODES.get(mode - 1), until)),
                 hold == 0 ? Optional.empty() : Optional.of(HOLDS.get(hold - 1)),
-                flags == hold ? Optional.empty() : Optional.of(LedgerEntries.read(value))), ends);
+                flags == hold ? Optional.empty() : Optional.of(readLedgerEntry(value))), ends);
     }
 
     byte[] encode() {
         int mode = terms.retention().map(retention -> MODES.indexOf(retention.mode()) + 1).orElse(0);
         int hold = terms.hold().map(given -> HOLDS.indexOf(given) + 1).orElse(0);
-        byte[] entry = terms.freed().map(LedgerEntries::encode).orElseGet(() -> new byte[0]);
+        byte[] entry = terms.freed().map(VersionLock::encodeLedgerEntry).orElseGet(() -> new byte[0]);
         return ByteBuffer.allocate(ENCODED_BYTES + entry.length).put((byte) mode)
                 .put((byte) (hold | (terms.freed().isPresent() ? FREED_FLAG : 0)))
                 .putLong(terms.retention().map(retention -> retention.until().toEpochMilli()).orElse(0L))
                 .putLong(ends).put(entry).array();
     }
 
-    VersionLock withLedgerEntry(Optional<LedgerEntry> entry) {
+    public VersionLock withLedgerEntry(Optional<LedgerEntry> entry) {
         return new VersionLock(terms.withLedgerEntry(entry), ends);
     }
 
@@ -70,7 +65,7 @@ public record VersionLock(ObjectLock terms, long ends) {
     }
 
     /** Why the version must not be removed now. */
-    Optional<Refusal> findRefusal(Transaction tx, Bypass bypass) {
+    public Optional<Refusal> findRefusal(Transaction tx, Bypass bypass) {
         if (hasLegalHold()) {
             return Optional.of(new Refusal.Locked("it is under a legal hold"));
         }
@@ -82,7 +77,7 @@ public record VersionLock(ObjectLock terms, long ends) {
         return activeRetention(tx, bypass).map(retention -> retentionRefusal(tx, retention));
     }
 
-    private boolean hasLegalHold() {
+    public boolean hasLegalHold() {
         return terms.hold().filter(LegalHold.ON::equals).isPresent();
     }
 
@@ -100,14 +95,14 @@ public record VersionLock(ObjectLock terms, long ends) {
     }
 
     /** Returns the retention if it is in force and not bypassed. */
-    private Optional<Retention> activeRetention(Transaction tx, Bypass bypass) {
+    public Optional<Retention> activeRetention(Transaction tx, Bypass bypass) {
         return terms.retention()
                 .filter(retention -> retention.until().toEpochMilli() > tx.now() || ends > tx.safeTime())
                 .filter(retention -> retention.mode() == Mode.COMPLIANCE || bypass == Bypass.NONE);
     }
 
     /** Returns why the requested lock cannot be set, if it cannot. */
-    static Optional<Refusal> findRefusal(Transaction tx, ObjectLock asked) {
+    public static Optional<Refusal> findRefusal(Transaction tx, ObjectLock asked) {
         if (!asked.needsObjectLock()) {
             return Optional.empty();
         }
@@ -123,10 +118,6 @@ public record VersionLock(ObjectLock terms, long ends) {
     /** Returns a new version's lock: the requested one, with the container's default retention as a fallback. */
     public static VersionLock ofNew(Transaction tx, ObjectLock asked) {
         ObjectLock.Settings settings = tx.header().locking;
-        // Only a version that is written again, after a salvage or a failover, brings a ledger entry.
-        if (asked.freed().isPresent()) {
-            LedgerEntries.keepVersions(tx);
-        }
         if (settings == null) {
             return asked.freed().isPresent() ? NONE.withLedgerEntry(asked.freed()) : NONE;
         }
@@ -138,7 +129,7 @@ public record VersionLock(ObjectLock terms, long ends) {
     }
 
     /** Returns a replicated version's lock. This site measures the elapsed time itself. */
-    static VersionLock ofReplicated(Transaction tx, ObjectLock terms) {
+    public static VersionLock ofReplicated(Transaction tx, ObjectLock terms) {
         return terms.equals(ObjectLock.NONE)
                 ? NONE
                 : new VersionLock(terms, retentionEndInSafeTime(tx, terms.retention()));
@@ -160,102 +151,31 @@ public record VersionLock(ObjectLock terms, long ends) {
                 one.until().isAfter(other.until()) ? one.until() : other.until());
     }
 
-    private static long retentionEndInSafeTime(Transaction tx, Optional<Retention> retention) {
+    public static long retentionEndInSafeTime(Transaction tx, Optional<Retention> retention) {
         return retention.map(given -> tx.safeTime() + given.until().toEpochMilli() - tx.clock()).orElse(Long.MIN_VALUE);
     }
 
-    public static Outcome changeLock(Transaction tx, LockObject command) {
-        if (tx.header().locking == null) {
-            return new Outcome.Refused(new Refusal.NotLocking());
-        }
-        Optional<VersionRow> version = VersionTable.findRow(tx.file(), command.key(), command.version().orElse(null));
-        if (version.filter(found -> !found.isMarker()).isEmpty()) {
-            VersionTable.verifyAbsent(tx.file(), command.key().utf8());
-            return new Outcome.Refused(
-                    command.version().isPresent() ? new Refusal.NoSuchVersion() : new Refusal.NoSuchKey());
-        }
-        VersionLock before = version.get().value().lock();
-        VersionLock after;
-        switch (command.change()) {
-            case ObjectLock.Change.Hold(LegalHold hold) -> {
-                if (before.hasLegalHold() && hold == LegalHold.OFF && command.bypass() == Bypass.NONE) {
-                    return new Outcome.Refused(new Refusal.Locked(
-                            "it is under a legal hold, which only a key that may bypass governance takes away"));
-                }
-                after = new VersionLock(
-                        new ObjectLock(before.terms.retention(), Optional.of(hold), before.terms.freed()), before.ends);
-            }
-            case ObjectLock.Change.Retain(Optional<Retention> retention) -> {
-                ObjectLock terms = new ObjectLock(retention, before.terms.hold(), before.terms.freed());
-                Optional<Refusal> refusal = findRefusal(tx, terms)
-                        .or(() -> before.refuseWeakening(tx, retention, command.bypass()));
-                if (refusal.isPresent()) {
-                    return new Outcome.Refused(refusal.get());
-                }
-                // With a clock set ahead, a later date must not shorten the remaining duration.
-                long least = before.activeRetention(tx, command.bypass()).isPresent() ? before.ends : Long.MIN_VALUE;
-                after = new VersionLock(terms, Math.max(least, retentionEndInSafeTime(tx, retention)));
-            }
-        }
-        version.get().withValue(tx, version.get().value().withLock(after)).update(tx);
-        tx.recordChange(Change.Kind.LOCK, version.get());
-        return new Outcome.Done();
-    }
-
-    public static Outcome retainVersions(Transaction tx, TieringCommand.RetainVersions command) {
-        if (tx.header().locking == null) {
-            return new Outcome.Refused(new Refusal.NotLocking());
-        }
-        long locked = 0;
-        for (Expiry.Retaining wanted : command.versions()) {
-            Retention retention = wanted.retention();
-            Optional<VersionRow> version = VersionTable.findRow(tx.file(), wanted.key(), wanted.version())
-                    .filter(row -> !row.isMarker() && retention.until().toEpochMilli() > tx.clock()
-                            && Optional.ofNullable(row.touched()).equals(wanted.touched().map(Instant::toEpochMilli))
-                            && row.value().lock().activeRetention(tx, Bypass.NONE).map(retention::covers).orElse(true));
-            if (version.isPresent()) {
-                VersionRow row = version.get();
-                row.withValue(tx, row.value().withLock(
-                        row.value().lock().withStricterTerms(tx,
-                                new ObjectLock(Optional.of(retention), Optional.empty()))))
-                        .update(tx);
-                tx.recordChange(Change.Kind.LOCK, row);
-                locked++;
-            }
-        }
-        return new Outcome.Moved(locked);
-    }
-
     /** Refuses to shorten or remove an active retention, or to change its mode. */
-    private Optional<Refusal> refuseWeakening(Transaction tx, Optional<Retention> other, Bypass bypass) {
+    public Optional<Refusal> refuseWeakening(Transaction tx, Optional<Retention> other, Bypass bypass) {
         return activeRetention(tx, bypass)
                 .filter(bound -> other.filter(next -> next.mode() == bound.mode()
                         && !next.until().isBefore(bound.until())).isEmpty())
                 .map(bound -> retentionRefusal(tx, bound));
     }
 
-    public static Outcome configureBucketLock(Transaction tx, LockContainer command) {
-        if (tx.header().versioning != Versioning.ENABLED) {
-            return new Outcome.Refused(new Refusal.WrongVersioning(
-                    "Versioning must be 'Enabled' on the bucket to apply a Object Lock configuration"));
-        }
-        tx.header().locking = command.settings();
-        tx.recordSettings();
-        return new Outcome.Done();
+    public static byte[] encodeLedgerEntry(LedgerEntry entry) {
+        byte[] share = Ids.utf8(entry.share());
+        byte[] job = Ids.utf8(entry.job());
+        return ByteBuffer.allocate(1 + 3 * Short.BYTES + share.length + job.length)
+                .put((byte) ((entry.doubtful() ? DOUBTFUL_FLAG : 0) | (entry.deletable() ? DELETABLE_FLAG : 0)))
+                .putShort((short) entry.prefixLength()).putShort((short) share.length).put(share)
+                .putShort((short) job.length).put(job).array();
     }
 
-    public static Outcome setVersioning(Transaction tx, Versioning versioning) {
-        if (tx.header().locking != null && versioning != Versioning.ENABLED) {
-            return new Outcome.Refused(new Refusal.WrongVersioning("An Object Lock configuration is present on this"
-                    + " bucket, so the versioning state cannot be changed."));
-        }
-        if (versioning != Versioning.ENABLED && LedgerEntries.mustKeepVersions(tx)) {
-            return new Outcome.Refused(new Refusal.WrongVersioning("Files were freed from a share into this bucket, and"
-                    + " an overwrite would destroy their only copies, so the versioning state cannot be changed."));
-        }
-        VersionGaps.noteVersioning(tx, versioning);
-        tx.recordSettings();
-        tx.header().versioning = versioning;
-        return new Outcome.Done();
+    static LedgerEntry readLedgerEntry(ByteBuffer value) {
+        int flags = value.get();
+        int prefixLength = value.getShort();
+        return new LedgerEntry(Ids.readText(value), prefixLength, Ids.readText(value),
+                (flags & DOUBTFUL_FLAG) != 0, (flags & DELETABLE_FLAG) != 0);
     }
 }

@@ -1,7 +1,6 @@
 package io.spillway.cluster.directory.container.version;
 
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,9 +18,8 @@ import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectReader.DeleteMarker;
 import io.spillway.cluster.api.object.Tags;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.Transaction;
-import io.spillway.cluster.directory.container.move.SetAsideTotals;
+import io.spillway.cluster.directory.container.schema.Ids;
+import io.spillway.cluster.directory.container.transaction.Transaction;
 import io.spillway.cluster.directory.sqlite.Row;
 import io.spillway.cluster.directory.sqlite.RowWrite;
 import org.jspecify.annotations.Nullable;
@@ -38,9 +36,6 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
         @Nullable Long touched, Value value, RowTable table) {
     private static final String COLUMNS = "key version size created last_read stays touched value ";
     private static final String MUTABLE_COLUMNS = "last_read stays touched value crc";
-    private static final RowWrite INSERT_CURRENT = RowWrite.insertInto("INSERT", "version", 9);
-    private static final RowWrite INSERT_FORMER = RowWrite.insertInto("INSERT", "former", 11);
-    private static final RowWrite INSERT_EXPIRED = RowWrite.insertInto("INSERT", "expired", 11);
     private static final RowWrite UPDATE_CURRENT = RowWrite.update("version", COLUMNS + "crc", "key version",
             MUTABLE_COLUMNS);
     private static final RowWrite UPDATE_FORMER = RowWrite.update("former", COLUMNS + "stamp named crc", "key stamp",
@@ -93,7 +88,7 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
      *
      * @param rest reads and verifies the columns after {@code value}
      */
-    public static VersionRow read(Row row, Row.Reader<RowTable> rest) throws SQLException {
+    static VersionRow read(Row row, Row.Reader<RowTable> rest) throws SQLException {
         return read(row, rest, Value::readTags);
     }
 
@@ -143,7 +138,7 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
      * Returns this row with another storage policy. It is not marked as touched, since no condition uses the storage
      * policy.
      */
-    VersionRow withStoragePolicy(StoragePolicyName policy) {
+    public VersionRow withStoragePolicy(StoragePolicyName policy) {
         return new VersionRow(keyBytes, rawId, size, created, lastRead, exemptUntil, touched,
                 value.withStoragePolicy(policy), table);
     }
@@ -164,23 +159,6 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
         return new VersionRow(keyBytes, rawId, size, created, lastRead, exemptUntil, touched, value, other);
     }
 
-    public void insert(Transaction tx) {
-        insertNew(tx);
-        if (isCurrent()) {
-            FileTimeTable.insert(tx, this);
-        }
-    }
-
-    /** Leaves the index of file times to the caller, who has the metadata at hand. */
-    void insertNew(Transaction tx) {
-        adjustUsage(tx, 1);
-        store(tx, switch (table) {
-            case RowTable.Current _ -> INSERT_CURRENT;
-            case RowTable.Former _ -> INSERT_FORMER;
-            case RowTable.Expired _ -> INSERT_EXPIRED;
-        });
-    }
-
     /** Updates only the mutable columns, so that the other indexes are not rewritten. */
     public void update(Transaction tx) {
         store(tx, switch (table) {
@@ -190,7 +168,8 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
         });
     }
 
-    private void store(Transaction tx, RowWrite statement) {
+    /** Writes this row with a statement for its table. */
+    public void store(Transaction tx, RowWrite statement) {
         byte[] bytes = value.bytes();
         switch (table) {
             case RowTable.Current _ -> tx.file().writeChecked(statement, keyBytes, rawId, size, created, lastRead,
@@ -202,41 +181,6 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
             case RowTable.Expired(long batch, RowTable.Kind kind) -> tx.file().writeChecked(statement, keyBytes, rawId,
                     size,
                     created, lastRead, exemptUntil, touched, bytes, batch, kind.ordinal());
-        }
-    }
-
-    /** Deletes only the row. The version's metachunks, attributes and intents stay. */
-    public void delete(Transaction tx) {
-        adjustUsage(tx, -1);
-        switch (table) {
-            case RowTable.Current _ -> {
-                tx.file().update("DELETE FROM version WHERE key=? AND version=?", keyBytes, rawId);
-                FileTimeTable.delete(tx, this);
-            }
-            case RowTable.Former _ -> {
-                tx.file().update("DELETE FROM former WHERE key=? AND stamp=?", keyBytes, value.stamp);
-                if (isMarker()) {
-                    // Without its marker, an expired object is hidden no more.
-                    tx.file().update("DELETE FROM expired WHERE version=? AND marked=1", rawId);
-                }
-            }
-            case RowTable.Expired _ -> tx.file().update("DELETE FROM expired WHERE version=?", rawId);
-        }
-    }
-
-    /** Adjusts the container's usage for an inserted or deleted row. Expired rows have sums of their own. */
-    private void adjustUsage(Transaction tx, int rows) {
-        if (table instanceof RowTable.Expired expired) {
-            if (!expired.representsMarker()) {
-                SetAsideTotals.addVersion(tx, rawId, rows);
-            }
-            return;
-        }
-        tx.header().objects += rows;
-        tx.header().bytes += rows * size;
-        if (isCurrent()) {
-            tx.header().currentVersionCount += rows;
-            tx.header().currentBytes += rows * size;
         }
     }
 
@@ -313,7 +257,8 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
             byte[] digest = new byte[DIGEST_BYTES];
             value.get(digest);
             VersionLock lock = (flags & LOCKED_FLAG) == 0 ? VersionLock.NONE : VersionLock.read(value);
-            return new Value(readText(value), readText(value), digest, metachunks, stamp, (flags & NAMED_FLAG) != 0,
+            return new Value(Ids.readText(value), Ids.readText(value), digest, metachunks, stamp,
+                    (flags & NAMED_FLAG) != 0,
                     modified,
                     attributes, placement, textOrNull(value), textOrNull(value), lock, tags.apply(value));
         }
@@ -344,25 +289,19 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
             }
             Map<String, String> pairs = new HashMap<>();
             while (value.hasRemaining()) {
-                pairs.put(readText(value), readText(value));
+                pairs.put(Ids.readText(value), Ids.readText(value));
             }
             return new Tags(pairs);
         }
 
-        static String readText(ByteBuffer value) {
-            byte[] text = new byte[value.getShort()];
-            value.get(text);
-            return new String(text, StandardCharsets.UTF_8);
-        }
-
         private static @Nullable String textOrNull(ByteBuffer value) {
-            String text = readText(value);
+            String text = Ids.readText(value);
             return text.isEmpty() ? null : text;
         }
 
         /** The target that the column names, if one holds the bytes; the rest is not read. */
         public static Optional<String> decodeTarget(byte[] value) {
-            return value[PLACEMENT_OFFSET] == 0 ? Optional.empty() : Optional.of(readText(skipStrings(value, 2)));
+            return value[PLACEMENT_OFFSET] == 0 ? Optional.empty() : Optional.of(Ids.readText(skipStrings(value, 2)));
         }
 
         public static boolean isLocal(byte[] value) {
@@ -399,12 +338,12 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
             return copyWith(modifiedMillis, attributes, placement, target, storageClass, other, tags);
         }
 
-        Value withTags(Tags others) {
+        public Value withTags(Tags others) {
             return copyWith(modifiedMillis, attributes, placement, target, storageClass, lock, others);
         }
 
         /** Returns this value with a new modification time and attributes checksum. */
-        Value withModification(long time, int checksum) {
+        public Value withModification(long time, int checksum) {
             return copyWith(time, checksum, placement, target, storageClass, lock, tags);
         }
 
@@ -413,7 +352,7 @@ public record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created,
                     placement, target, storageClass, lock, tags);
         }
 
-        Value withStoragePolicy(StoragePolicyName other) {
+        public Value withStoragePolicy(StoragePolicyName other) {
             return new Value(etag, other.value(), blocksDigest, metachunks, stamp, named, modifiedMillis, attributes,
                     placement, target, storageClass, lock, tags);
         }

@@ -26,9 +26,9 @@ import io.spillway.cluster.directory.UpkeepCommand.RecordBackup;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.container.backup.BackupIncrement;
-import io.spillway.cluster.directory.container.backup.ContainerRestore;
 import io.spillway.cluster.directory.container.backup.InlineBodies;
-import io.spillway.cluster.directory.container.site.DeferredSections;
+import io.spillway.cluster.directory.container.change.DeferredSections;
+import io.spillway.cluster.directory.container.restore.ContainerRestore;
 import io.spillway.cluster.directory.engine.replica.DirectoryDiskSpace;
 import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import io.spillway.cluster.directory.namespace.NamespaceExtract;
@@ -66,9 +66,10 @@ public final class DirectoryBackups implements ContainerBackups, NamespaceBackup
             String target)
             throws ObjectStoreException, IOException {
         // A journal that has stopped starts again with this backup, which then has to be full.
-        Optional<Long> mark = since.isPresent() && router.withFile(container, BackupIncrement::isTracked)
-                ? since
-                : Optional.empty();
+        Optional<Long> mark = since.isPresent()
+                && router.withFile(container, open -> BackupIncrement.isTracked(open.logged()))
+                        ? since
+                        : Optional.empty();
         if (mark.isEmpty()
                 && router.read(container, ContainerReads::copyBytes) > MIN_INCREMENTAL_BYTES) {
             Outcome.Applied _ = router.propose(new UpkeepCommand.StartJournal(container)).applied();
@@ -125,8 +126,9 @@ public final class DirectoryBackups implements ContainerBackups, NamespaceBackup
         }
         try {
             return router.withFile(container, open -> {
-                boolean tracked = BackupIncrement.isTracked(open);
-                if (tracked && since.isPresent() && BackupIncrement.write(open, since.get(), file, room, inline)) {
+                boolean tracked = BackupIncrement.isTracked(open.logged());
+                if (tracked && since.isPresent()
+                        && BackupIncrement.write(open.logged(), since.get(), file, room, inline)) {
                     return Kind.INCREMENT;
                 }
                 open.copyTo(file, room, inline);

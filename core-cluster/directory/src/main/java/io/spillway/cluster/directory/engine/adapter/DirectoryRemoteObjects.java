@@ -18,9 +18,9 @@ import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.TieringCommand.NoteProofs;
 import io.spillway.cluster.directory.container.ContainerReads;
-import io.spillway.cluster.directory.container.location.PackedWalk;
+import io.spillway.cluster.directory.container.maintenance.LockedWalk;
+import io.spillway.cluster.directory.container.maintenance.PackedWalk;
 import io.spillway.cluster.directory.container.setting.ContainerSettings;
-import io.spillway.cluster.directory.container.version.LockedWalk;
 import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 
 /** Stores remote objects and their verification results in the container files. */

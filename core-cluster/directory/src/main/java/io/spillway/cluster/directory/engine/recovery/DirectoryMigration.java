@@ -11,7 +11,7 @@ import java.util.Set;
 import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatTooNewException;
-import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.schema.ContainerSchema;
 import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.directory.engine.replica.GroupFolders;
 import io.spillway.cluster.directory.namespace.NamespaceSchema;
