@@ -26,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param policy the storage policy that the chunk files have to follow; null for the one by which they were written
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared, and the arrays never leave this package
-public record MetachunkRow(byte[] owner, int index, long position, long length, byte[] write,
-        byte @Nullable [] local,
+public record MetachunkRow(byte[] owner, int index, long position, long length, byte[] write, byte @Nullable [] local,
         @Nullable PackLocation remote, byte[] blocks, @Nullable Long body, @Nullable String policy) {
     private static final RowWrite INSERT = RowWrite.insertInto("INSERT", "metachunk", 13);
     private static final RowWrite UPDATE = RowWrite.update("metachunk",

@@ -51,13 +51,13 @@ public final class LockedWalk implements RemoteCalls.Cursor {
         return over;
     }
 
-    public Optional<ObjectKey> findLockedInNextPage(Database file) {
+    Optional<ObjectKey> findLockedInNextPage(Database file) {
         Transaction tx = readTransaction(file);
         return nextPage(file).stream().filter(row -> row.value().lock().isInForce(tx)).map(VersionRow::key).findFirst();
     }
 
     /** The remote objects of the next versions that are under compliance retention, each with the latest end. */
-    public Map<RemoteObject, Instant> retainedPacksInNextPage(Database file) {
+    Map<RemoteObject, Instant> retainedPacksInNextPage(Database file) {
         Transaction tx = readTransaction(file);
         Map<RemoteObject, Instant> retained = new HashMap<>();
         for (VersionRow row : nextPage(file)) {
@@ -70,7 +70,7 @@ public final class LockedWalk implements RemoteCalls.Cursor {
     }
 
     /** Returns the latest end of compliance retention among these versions, without advancing the scan. */
-    public Optional<Instant> retainedUntil(Database file, List<Generation> versions) {
+    Optional<Instant> retainedUntil(Database file, List<Generation> versions) {
         Transaction tx = readTransaction(file);
         return versions.stream().flatMap(one -> VersionTable.findGeneration(tx, one).stream())
                 .flatMap(row -> complianceRetentionEnd(tx, row).stream()).max(Comparator.naturalOrder());

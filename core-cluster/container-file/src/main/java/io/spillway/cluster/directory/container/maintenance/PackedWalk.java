@@ -51,7 +51,7 @@ public final class PackedWalk implements RemoteCalls.Cursor {
         return tables.isEmpty();
     }
 
-    public List<RemoteObjects.Packed> nextPage(Database file) {
+    List<RemoteObjects.Packed> nextPage(Database file) {
         List<RemoteObjects.Packed> packed = new ArrayList<>();
         for (String table : List.copyOf(tables.keySet())) {
             List<Found> rows = readTablePage(file, table, Objects.requireNonNull(tables.get(table)));

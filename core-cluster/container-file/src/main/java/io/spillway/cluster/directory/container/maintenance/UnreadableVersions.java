@@ -18,7 +18,7 @@ import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 
 /** Finds the versions whose remote object has failed verification. */
-public final class UnreadableVersions {
+final class UnreadableVersions {
     /** This limit keeps each read transaction short. */
     private static final int VERSIONS_PER_READ = 2000;
 
@@ -27,7 +27,7 @@ public final class UnreadableVersions {
     /**
      * Scans a page of versions after a key, and returns those that depend on a remote object that failed verification.
      */
-    public static Unreadable list(Database file, byte[] after) {
+    static Unreadable list(Database file, byte[] after) {
         if (VerificationTable.listSuspect(file, 0, 1).isEmpty()) {
             return new Unreadable(List.of(), Optional.empty());
         }

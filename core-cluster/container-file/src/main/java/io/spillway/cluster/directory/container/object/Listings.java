@@ -50,7 +50,7 @@ public final class Listings {
 
     private Listings() {}
 
-    public static List<BatchReads.KeyAndSize> listSizes(Database file, String prefix, String after) {
+    static List<BatchReads.KeyAndSize> listSizes(Database file, String prefix, String after) {
         byte[] first = Ids.utf8(prefix);
         byte[] next = Ids.successor(Ids.utf8(after));
         return file.queryAll("SELECT key, size FROM version WHERE key>=? AND key<? ORDER BY key LIMIT ?",
@@ -59,7 +59,7 @@ public final class Listings {
                 Ids.prefixEnd(first).orElseGet(KeyRange::afterAllKeys), SIZES_PER_PAGE);
     }
 
-    public static VersionPage listVersionPage(Database file, ListRequest request) {
+    static VersionPage listVersionPage(Database file, ListRequest request) {
         DelimitedScan<ObjectVersion> scan = new DelimitedScan<>(new Versions(file), version -> version.key().utf8(),
                 request.prefix(), request.delimiter());
         byte[] after = Ids.utf8(request.after());
@@ -69,7 +69,7 @@ public final class Listings {
         return new VersionPage(scan.rows(), scan.prefixes(), scan.isTruncated() ? last : Optional.empty());
     }
 
-    public static FileOperations.DetailedListing listWithDetails(Database file, ListRequest request) {
+    static FileOperations.DetailedListing listWithDetails(Database file, ListRequest request) {
         Detailed objects = new Detailed(file, Header.load(file).name);
         DelimitedScan<Details> scan = new DelimitedScan<>(objects, row -> row.stat().ref().key().utf8(),
                 request.prefix(),
@@ -90,7 +90,7 @@ public final class Listings {
                 markers, details);
     }
 
-    public static VersionListing allVersions(Database file, ContainerName container, VersionListRequest request) {
+    static VersionListing allVersions(Database file, ContainerName container, VersionListRequest request) {
         DelimitedScan<VersionRow> scan = new DelimitedScan<>(new AllVersions(file), VersionRow::keyBytes,
                 request.prefix(),
                 request.delimiter());
@@ -138,7 +138,7 @@ public final class Listings {
         return new AllVersions(file).listAfter(key, stamp, high, limit);
     }
 
-    public static UploadListing listUploads(Database file, UploadListRequest request) {
+    static UploadListing listUploads(Database file, UploadListRequest request) {
         Uploads uploads = new Uploads(file);
         DelimitedScan<UploadEntry> scan = new DelimitedScan<>(uploads, upload -> upload.head().key().utf8(),
                 request.prefix(), request.delimiter());
@@ -258,7 +258,7 @@ public final class Listings {
     }
 
     /** Lists a page of the container's versions after a mark. */
-    public static Page readListingPage(Database file, Optional<Mark> after, int limit) {
+    static Page readListingPage(Database file, Optional<Mark> after, int limit) {
         Header header = Header.load(file);
         NavigableMap<Long, Epoch> epochs = EpochTable.epochs(file);
         List<VersionRow> rows = listVersionsAfter(file, after, limit);

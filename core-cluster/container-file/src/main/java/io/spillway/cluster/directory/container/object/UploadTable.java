@@ -76,7 +76,7 @@ public final class UploadTable {
             return Integer.compare(number, other.number);
         }
 
-        public PartStat stat() {
+        PartStat stat() {
             return new PartStat(number, size, etag, Instant.ofEpochMilli(modified), checksums);
         }
     }
@@ -105,7 +105,7 @@ public final class UploadTable {
         return listParts(file, upload, 0, Integer.MAX_VALUE);
     }
 
-    public static List<Part> listParts(Database file, UploadId upload, int after, int limit) {
+    static List<Part> listParts(Database file, UploadId upload, int after, int limit) {
         return file.queryAll(SELECT_PART + "WHERE upload=? AND number>? ORDER BY number LIMIT ?", UploadTable::readPart,
                 Ids.toBytes(upload), after, limit);
     }

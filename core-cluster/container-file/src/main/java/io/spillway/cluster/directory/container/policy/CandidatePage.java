@@ -51,7 +51,7 @@ public final class CandidatePage {
     private CandidatePage() {}
 
     /** May include an object whose metadata merely quotes the header of a manifest. */
-    public static List<Candidate> listManifests(Database file, String prefix, Optional<ObjectKey> after,
+    static List<Candidate> listManifests(Database file, String prefix, Optional<ObjectKey> after,
             Optional<Instant> since) {
         byte[] low = Ids.utf8(prefix);
         List<Object> values = new ArrayList<>(List.of(after.map(key -> Ids.successor(key.utf8())).orElse(low),
@@ -64,7 +64,7 @@ public final class CandidatePage {
                 "WHERE " + range + " AND instr(a.value, ?3)>0 ORDER BY v.key LIMIT ?4", values);
     }
 
-    public static List<Candidate> listAfter(Database file, byte[] after, int limit) {
+    static List<Candidate> listAfter(Database file, byte[] after, int limit) {
         return file.queryAll(
                 ReadTable.missingTablePrefix(file) + SELECT_CURRENT + "WHERE v.key>? ORDER BY v.key LIMIT ?",
                 row -> read(file, row), after, limit);
@@ -92,13 +92,13 @@ public final class CandidatePage {
                 values);
     }
 
-    public static Optional<Candidate> findCurrent(Database file, ObjectKey key) {
+    static Optional<Candidate> findCurrent(Database file, ObjectKey key) {
         return file.queryFirst(
                 ReadTable.missingTablePrefix(file) + SELECT_CURRENT + "WHERE v.key=? ORDER BY v.version DESC LIMIT 1",
                 row -> read(file, row), key.utf8());
     }
 
-    public static List<Optional<Candidate>> findCurrent(Database file, List<ObjectKey> keys) {
+    static List<Optional<Candidate>> findCurrent(Database file, List<ObjectKey> keys) {
         Map<ObjectKey, Candidate> found = new HashMap<>();
         file.allIn(ReadTable.missingTablePrefix(file) + SELECT_CURRENT + "WHERE v.key IN", row -> read(file, row),
                 keys.stream().map(ObjectKey::utf8).toList())
@@ -113,7 +113,7 @@ public final class CandidatePage {
     }
 
     /** Lists noncurrent and expired versions after an ID. Delete markers are skipped because they have no data. */
-    public static List<Candidate> listNoncurrent(Database file, byte[] after, int limit) {
+    static List<Candidate> listNoncurrent(Database file, byte[] after, int limit) {
         List<Candidate> found = new ArrayList<>(
                 file.queryAll(SELECT_NONCURRENT + "WHERE v.version>? AND v.size>0 ORDER BY v.version"
                         + " LIMIT ?", row -> readFormer(file, row), after, limit));

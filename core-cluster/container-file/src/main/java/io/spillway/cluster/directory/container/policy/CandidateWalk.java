@@ -47,7 +47,7 @@ public final class CandidateWalk implements RemoteCalls.Cursor {
     }
 
     /** Scans one step, and returns between zero and {@code limit} candidates. */
-    public List<Candidate> nextPage(Database file, int limit) {
+    List<Candidate> nextPage(Database file, int limit) {
         KeyRange range = left.removeFirst();
         if (keyAtOffset(file, range, 0).isEmpty()) {
             // Skip an empty range: a policy may name hundreds of prefixes, and the long statement below is prepared

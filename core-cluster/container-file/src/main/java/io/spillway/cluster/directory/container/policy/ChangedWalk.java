@@ -178,7 +178,7 @@ public final class ChangedWalk implements RemoteCalls.Cursor {
     }
 
     /** Scans up to {@code limit} index entries, and returns the versions that may match. */
-    public List<Candidate> nextPage(Database file, int limit) {
+    List<Candidate> nextPage(Database file, int limit) {
         // Skip empty spans: most are empty, and the long statement below is prepared each time.
         while (!left.isEmpty() && remainderAfter(file, left.getFirst(), 0).isEmpty()) {
             left.removeFirst();

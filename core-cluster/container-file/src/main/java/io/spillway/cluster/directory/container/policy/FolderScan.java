@@ -58,7 +58,7 @@ public final class FolderScan {
      *
      * @param from the key at which the first prefix starts or resumes
      */
-    public static Sums sumFolders(Database file, List<String> prefixes, Folder.Query query, String from) {
+    static Sums sumFolders(Database file, List<String> prefixes, Folder.Query query, String from) {
         String sql = buildSumQuery(query.figures());
         List<Sum> parts = new ArrayList<>();
         int finished = 0;
@@ -113,7 +113,7 @@ public final class FolderScan {
     }
 
     /** Jumps from folder to folder by the index, and reads the keys between them in pages. */
-    public static Prefixes listPrefixes(Database file, int depth, String from) {
+    static Prefixes listPrefixes(Database file, int depth, String from) {
         List<String> found = new ArrayList<>();
         String next = from;
         int page = 1;

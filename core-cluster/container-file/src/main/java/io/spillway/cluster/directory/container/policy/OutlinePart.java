@@ -56,7 +56,7 @@ public final class OutlinePart implements RemoteCalls.Cursor {
      * Splits a container at the keys of versions with evenly spaced creation times. Splitting by count would read every
      * row.
      */
-    public static List<OutlinePart> of(Database file) {
+    static List<OutlinePart> of(Database file) {
         if (file.queryFirst("SELECT 1 FROM version LIMIT 1 OFFSET ?", row -> row.number(1), PAGE_SIZE).isEmpty()) {
             return List.of(new OutlinePart(BEFORE_ALL, AFTER_ALL_KEYS));
         }
@@ -82,7 +82,7 @@ public final class OutlinePart implements RemoteCalls.Cursor {
                 .orElse(0L);
     }
 
-    public List<Outline> nextPage(Database file) {
+    List<Outline> nextPage(Database file) {
         List<Outline> page = file.queryAll(SELECT_PAGE, OutlinePart::read, after, last, PAGE_SIZE);
         if (!page.isEmpty()) {
             after = page.getLast().key().getBytes(StandardCharsets.UTF_8);
@@ -90,7 +90,7 @@ public final class OutlinePart implements RemoteCalls.Cursor {
         return page;
     }
 
-    public List<Outline> nextWithMetadata(Database file) {
+    List<Outline> nextWithMetadata(Database file) {
         List<VersionRow> page = VersionTable.listRows(file, Ids.successor(after), Ids.successor(last), PAGE_SIZE);
         if (!page.isEmpty()) {
             after = page.getLast().keyBytes();

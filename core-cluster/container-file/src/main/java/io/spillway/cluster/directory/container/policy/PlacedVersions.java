@@ -32,7 +32,7 @@ public final class PlacedVersions implements RemoteCalls.Cursor {
         return over;
     }
 
-    public List<Placed> nextPage(Database file, int limit) {
+    List<Placed> nextPage(Database file, int limit) {
         List<VersionRow> rows = new ArrayList<>(NoncurrentTable.listOlderThan(file, key, stamp, limit));
         if (rows.size() < limit) {
             rows.addAll(NoncurrentTable.listKeyRange(file, Ids.successor(key), KeyRange.afterAllKeys(),
@@ -59,7 +59,7 @@ public final class PlacedVersions implements RemoteCalls.Cursor {
         return placed;
     }
 
-    public static Optional<Rank> rankOf(Database file, ObjectKey key, VersionId version) {
+    static Optional<Rank> rankOf(Database file, ObjectKey key, VersionId version) {
         return VersionTable.findRow(file, key, version).map(row -> row.isCurrent() ? Rank.CURRENT : rankOf(file, row));
     }
 

@@ -14,7 +14,7 @@ import io.spillway.cluster.directory.sqlite.Row;
 public final class ReviewTable {
     private ReviewTable() {}
 
-    public static List<Review> all(Database file) {
+    static List<Review> all(Database file) {
         return file.queryAll("SELECT policy, number, instant, time, whole, crc FROM review", ReviewTable::read);
     }
 

@@ -37,51 +37,48 @@ import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.sqlite.Database;
 
-/** The part of {@code FileReads} that is about the history.  */
-public abstract class FileHistoryReads implements HistoryReads {
-    private static final int MAX_KEYS_PER_PAGE = 1000;
-    private static final int KEY_FETCH_SIZE = 50;
+/** Answers the {@link HistoryReads} from a container's file. */
+public interface FileHistoryReads extends HistoryReads {
+    int MAX_KEYS_PER_PAGE = 1000;
+    int KEY_FETCH_SIZE = 50;
 
-    private static final List<String> KEYED_TABLES = List.of("history", "version", "former", "expired");
+    List<String> KEYED_TABLES = List.of("history", "version", "former", "expired");
 
-    private final Database file;
-
-    public FileHistoryReads(Database file) {
-        this.file = file;
-    }
+    Database file();
 
     @Override
-    public History.State historyState(long passed) {
-        Header header = Header.load(file);
-        ProtectionRow row = ProtectionRow.load(file);
+    default History.State historyState(long passed) {
+        Header header = Header.load(file());
+        ProtectionRow row = ProtectionRow.load(file());
         boolean writing = header.state != Header.State.FOLLOWING;
         return new History.State(Duration.ofMillis(row.keep()),
                 Optional.of(Instant.ofEpochMilli(row.since())).filter(_ -> writing && row.retentionAt(passed) > 0),
                 Optional.ofNullable(row.target()), header.versioning != Versioning.OFF, writing,
                 header.currentVersionCount,
-                header.lastChange, UnprotectedTable.progress(file, writing ? row : ProtectionRow.NONE));
+                header.lastChange, UnprotectedTable.progress(file(), writing ? row : ProtectionRow.NONE));
     }
 
     @Override
-    public History.Totals historyTotals() {
-        return new History.Totals(HistoryBatches.sumWhere(file, "true"), HistoryBatches.sumWhere(file, "released=0"),
-                UnprotectedTable.countAndSize(file, Standing.WAITING),
-                UnprotectedTable.countAndSize(file, Standing.HELD),
-                UnprotectedTable.countAndSize(file, Standing.LOST));
+    default History.Totals historyTotals() {
+        return new History.Totals(HistoryBatches.sumWhere(file(), "true"),
+                HistoryBatches.sumWhere(file(), "released=0"),
+                UnprotectedTable.countAndSize(file(), Standing.WAITING),
+                UnprotectedTable.countAndSize(file(), Standing.HELD),
+                UnprotectedTable.countAndSize(file(), Standing.LOST));
     }
 
     @Override
-    public History.Steps differences(Instant moment, String prefix, Optional<ObjectKey> after, long now, long passed) {
+    default History.Steps differences(Instant moment, String prefix, Optional<ObjectKey> after, long now, long passed) {
         boolean logged = historyState(passed).covers(moment);
         byte[] low = Ids.utf8(prefix);
-        List<byte[]> keys = VersionTable.listDistinctKeys(file, logged ? List.of("history") : KEYED_TABLES,
+        List<byte[]> keys = VersionTable.listDistinctKeys(file(), logged ? List.of("history") : KEYED_TABLES,
                 after.map(key -> Ids.successor(key.utf8())).orElse(low),
                 Ids.prefixEnd(low).orElse(KeyRange.afterAllKeys()),
                 History.MAX_KEYS);
-        var time = new Transaction(file, Header.load(file), now, passed, now, Origin.APPLIANCE);
+        var time = new Transaction(file(), Header.load(file()), now, passed, now, Origin.APPLIANCE);
         List<Step> steps = new ArrayList<>();
         for (byte[] key : keys) {
-            KeyAsOf state = KeyAsOf.of(file, Ids.toObjectKey(key), moment.toEpochMilli(), logged);
+            KeyAsOf state = KeyAsOf.of(file(), Ids.toObjectKey(key), moment.toEpochMilli(), logged);
             state.chooseRollbackAction(row -> row.value().lock().isInForce(time))
                     .map(action -> logged
                             ? action
@@ -94,7 +91,7 @@ public abstract class FileHistoryReads implements HistoryReads {
     }
 
     @Override
-    public History.Listing listAsOf(Instant moment, String folder, String after, long passed) {
+    default History.Listing listAsOf(Instant moment, String folder, String after, long passed) {
         boolean logged = historyState(passed).covers(moment);
         byte[] high = Ids.prefixEnd(Ids.utf8(folder)).orElse(KeyRange.afterAllKeys());
         List<History.Entry> entries = new ArrayList<>();
@@ -105,19 +102,19 @@ public abstract class FileHistoryReads implements HistoryReads {
                     : isSubfolder(folder, last)
                             ? Ids.prefixEnd(Ids.utf8(last)).orElse(high)
                             : Ids.successor(Ids.utf8(last));
-            List<byte[]> keys = VersionTable.listDistinctKeys(file, KEYED_TABLES, low, high, KEY_FETCH_SIZE);
+            List<byte[]> keys = VersionTable.listDistinctKeys(file(), KEYED_TABLES, low, high, KEY_FETCH_SIZE);
             if (keys.isEmpty()) {
                 return new History.Listing(entries, Optional.empty());
             }
             for (byte[] utf8 : keys) {
                 looked++;
-                KeyAsOf state = KeyAsOf.of(file, Ids.toObjectKey(utf8), moment.toEpochMilli(), logged);
+                KeyAsOf state = KeyAsOf.of(file(), Ids.toObjectKey(utf8), moment.toEpochMilli(), logged);
                 String key = state.key().value();
                 int slash = key.indexOf('/', folder.length());
                 if (state.object().isPresent() && slash >= 0) {
                     last = key.substring(0, slash + 1);
                     entries.add(new History.Entry(last, Optional.empty(), Optional.empty(),
-                            logged && HistoryTable.hasEventsUnder(file, Ids.utf8(last), moment.toEpochMilli())));
+                            logged && HistoryTable.hasEventsUnder(file(), Ids.utf8(last), moment.toEpochMilli())));
                     break;
                 }
                 // A folder's marker object that did not exist must not hide the folder from the next look.
@@ -137,82 +134,82 @@ public abstract class FileHistoryReads implements HistoryReads {
     }
 
     @Override
-    public PastVersions versionsAsOf(Instant moment, String prefix, String after, int limit, long passed) {
-        return new PastListing(file, moment, historyState(passed)).list(prefix, after, limit, KEYED_TABLES);
+    default PastVersions versionsAsOf(Instant moment, String prefix, String after, int limit, long passed) {
+        return new PastListing(file(), moment, historyState(passed)).list(prefix, after, limit, KEYED_TABLES);
     }
 
     @Override
-    public PastVersions versionAsOf(Instant moment, ObjectKey key, long passed) {
-        return new PastListing(file, moment, historyState(passed)).find(key);
+    default PastVersions versionAsOf(Instant moment, ObjectKey key, long passed) {
+        return new PastListing(file(), moment, historyState(passed)).find(key);
     }
 
     @Override
-    public List<History.Activity> activity(Instant from, Duration step) {
-        return HistoryActivity.byPeriod(file, from, step);
+    default List<History.Activity> activity(Instant from, Duration step) {
+        return HistoryActivity.byPeriod(file(), from, step);
     }
 
     @Override
-    public History.Waves waves() {
-        return HistoryActivity.loadChangeWaves(file);
+    default History.Waves waves() {
+        return HistoryActivity.loadChangeWaves(file());
     }
 
     @Override
-    public boolean isHistoryAhead(long time) {
-        Header header = Header.load(file);
+    default boolean isHistoryAhead(long time) {
+        Header header = Header.load(file());
         return header.state != Header.State.FOLLOWING
-                && HistoryClock.isAhead(file, ProtectionRow.load(file), time);
+                && HistoryClock.isAhead(file(), ProtectionRow.load(file()), time);
     }
 
     @Override
-    public List<ClockFault> clockFaults() {
-        return HistoryClock.faults(file);
+    default List<ClockFault> clockFaults() {
+        return HistoryClock.faults(file());
     }
 
     @Override
-    public History.Changed changedByRollback(String job, long position) {
-        return Rollbacks.changedBy(file, job, position);
+    default History.Changed changedByRollback(String job, long position) {
+        return Rollbacks.changedBy(file(), job, position);
     }
 
     @Override
-    public List<ProtectionQueue.Queued> unprotected(Standing standing, Instant from, Optional<VersionId> after,
+    default List<ProtectionQueue.Queued> unprotected(Standing standing, Instant from, Optional<VersionId> after,
             int limit) {
         return UnprotectedTable
-                .listAfter(file, standing, from.toEpochMilli(), after.map(Ids::toBytes).orElse(new byte[0]), limit)
+                .listAfter(file(), standing, from.toEpochMilli(), after.map(Ids::toBytes).orElse(new byte[0]), limit)
                 .stream()
                 .map(entry -> {
-                    VersionRow row = entry.findVersionRow(file).orElseThrow(() -> new DamagedRowException(
-                            file.file() + " is damaged: a version that waits for its copy is missing"));
+                    VersionRow row = entry.findVersionRow(file()).orElseThrow(() -> new DamagedRowException(
+                            file().file() + " is damaged: a version that waits for its copy is missing"));
                     return new ProtectionQueue.Queued(
-                            CandidatePage.toCandidate(file, row, IntentTable.hasOpen(file, row.version())),
+                            CandidatePage.toCandidate(file(), row, IntentTable.hasOpen(file(), row.version())),
                             Instant.ofEpochMilli(entry.time()));
                 }).toList();
     }
 
     @Override
-    public Optional<ProtectionQueue.Batch> unreleased(Instant before) {
-        return HistoryBatches.findUnreleasedBatch(file, before)
-                .map(id -> new ProtectionQueue.Batch(id, ExpiredTable.ofBatch(file, id).stream()
+    default Optional<ProtectionQueue.Batch> unreleased(Instant before) {
+        return HistoryBatches.findUnreleasedBatch(file(), before)
+                .map(id -> new ProtectionQueue.Batch(id, ExpiredTable.ofBatch(file(), id).stream()
                         .filter(row -> !row.isMarker())
-                        .map(row -> CandidatePage.toCandidate(file, row, IntentTable.hasOpen(file, row.version())))
+                        .map(row -> CandidatePage.toCandidate(file(), row, IntentTable.hasOpen(file(), row.version())))
                         .toList()));
     }
 
     @Override
-    public List<VersionId> changedAfter(Instant moment, List<Generation> versions) {
+    default List<VersionId> changedAfter(Instant moment, List<Generation> versions) {
         return versions.stream()
-                .filter(version -> HistoryTable.eventsOfKeyAfter(file, version.key().utf8(), moment.toEpochMilli())
+                .filter(version -> HistoryTable.eventsOfKeyAfter(file(), version.key().utf8(), moment.toEpochMilli())
                         .stream().anyMatch(event -> event.kind() != HistoryTable.Kind.REMOVED
                                 && Ids.toVersionId(event.version()).equals(version.version())))
                 .map(Generation::version).toList();
     }
 
     @Override
-    public long countLaterWrites() {
-        return LaterWriteTable.count(file);
+    default long countLaterWrites() {
+        return LaterWriteTable.count(file());
     }
 
     @Override
-    public List<LaterWrites.LaterWrite> laterWrites(long after, int limit) {
-        return LaterWriteTable.list(file, after, limit);
+    default List<LaterWrites.LaterWrite> laterWrites(long after, int limit) {
+        return LaterWriteTable.list(file(), after, limit);
     }
 }

@@ -5,18 +5,18 @@ import java.util.stream.Stream;
 
 /** The statements that each format level adds to the base schema. Those of a released level never change. */
 public final class Migrations {
-    static final String JOURNAL = """
+    private static final String JOURNAL = """
             CREATE TABLE journal (
               id INTEGER PRIMARY KEY, time INTEGER NOT NULL, tbl TEXT NOT NULL, k1 ANY, k2 ANY, k3 ANY) STRICT""";
     /** Marks the reverse directory as incomplete; {@code %s} is the schema. */
-    public static final String REVERSE_DIRECTORY_NEEDS_FILL = "REPLACE INTO %s.fill SELECT 'held', x'' WHERE EXISTS (SELECT 1 FROM"
-            + " main.metachunk)";
-    static final String PROTECTION = """
+    public static final String REVERSE_DIRECTORY_NEEDS_FILL = "REPLACE INTO %s.fill SELECT 'held', x''"
+            + " WHERE EXISTS (SELECT 1 FROM main.metachunk)";
+    private static final String PROTECTION = """
             CREATE TABLE protection (
               id INTEGER PRIMARY KEY CHECK (id = 1), target TEXT, keep INTEGER NOT NULL, former_keep INTEGER NOT NULL,
               former_until INTEGER NOT NULL, since INTEGER NOT NULL, point INTEGER, mark INTEGER, seed BLOB,
               crc INTEGER NOT NULL) STRICT""";
-    static final List<String> HISTORY = List.of(
+    private static final List<String> HISTORY = List.of(
             """
                     CREATE TABLE history (
                       seq INTEGER PRIMARY KEY, time INTEGER NOT NULL, key BLOB NOT NULL, version BLOB NOT NULL, kind \
@@ -30,30 +30,30 @@ public final class Migrations {
                       minute INTEGER NOT NULL, origin TEXT NOT NULL, first INTEGER NOT NULL, overwrites INTEGER NOT \
                     NULL,
                       deletes INTEGER NOT NULL, PRIMARY KEY (minute, origin)) STRICT, WITHOUT ROWID""");
-    static final String HISTORY_BATCHES = """
+    private static final String HISTORY_BATCHES = """
             CREATE TABLE history_batch (
               id INTEGER PRIMARY KEY, opened INTEGER NOT NULL, last INTEGER NOT NULL, until INTEGER NOT NULL,
               versions INTEGER NOT NULL, bytes INTEGER NOT NULL, released INTEGER NOT NULL, crc INTEGER NOT NULL) \
             STRICT""";
-    static final List<String> UNPROTECTED = List.of("""
+    private static final List<String> UNPROTECTED = List.of("""
             CREATE TABLE unprotected (
               version BLOB PRIMARY KEY, key BLOB NOT NULL, size INTEGER NOT NULL, time INTEGER NOT NULL,
               standing INTEGER NOT NULL, crc INTEGER NOT NULL) STRICT, WITHOUT ROWID""", """
             CREATE INDEX unprotected_time ON unprotected (standing, time)""");
-    static final String READ_TIMES = """
+    private static final String READ_TIMES = """
             CREATE TABLE heat (
               version BLOB PRIMARY KEY, times BLOB NOT NULL, ranged INTEGER NOT NULL, crc INTEGER NOT NULL) STRICT, \
             WITHOUT ROWID""";
-    static final String HISTORY_NOTES = """
+    private static final String HISTORY_NOTES = """
             CREATE TABLE history_note (
               kind TEXT NOT NULL, id INTEGER NOT NULL, value BLOB NOT NULL, crc INTEGER NOT NULL,
               PRIMARY KEY (kind, id)) STRICT, WITHOUT ROWID""";
     /** Without this index, a page of open intents costs a scan of the finished ones. */
-    static final String OPEN_INTENTS_BY_ID = "CREATE INDEX intent_pending ON intent (id) WHERE open = 1";
+    private static final String OPEN_INTENTS_BY_ID = "CREATE INDEX intent_pending ON intent (id) WHERE open = 1";
     /** Lists the cohorts of open intents, so that progress reports skip the cohorts of all the packs of an archive. */
-    static final List<String> OPEN_COHORTS = List.of("CREATE TABLE open_cohort (id INTEGER PRIMARY KEY) STRICT",
+    private static final List<String> OPEN_COHORTS = List.of("CREATE TABLE open_cohort (id INTEGER PRIMARY KEY) STRICT",
             "INSERT INTO open_cohort SELECT DISTINCT cohort FROM intent WHERE open = 1");
-    static final List<String> TIER_TOTALS = List.of("""
+    private static final List<String> TIER_TOTALS = List.of("""
             CREATE TABLE move_total (
               id BLOB PRIMARY KEY, intents INTEGER NOT NULL, bytes INTEGER NOT NULL) STRICT, WITHOUT ROWID""", """
             CREATE TABLE pack_total (
@@ -61,7 +61,7 @@ public final class Migrations {
               dead INTEGER NOT NULL) STRICT, WITHOUT ROWID""", """
             INSERT INTO fill SELECT 'totals', zeroblob(8)
               WHERE EXISTS (SELECT 1 FROM cohort) OR EXISTS (SELECT 1 FROM pack)""");
-    static final List<String> SET_ASIDE_TOTALS = List.of("""
+    private static final List<String> SET_ASIDE_TOTALS = List.of("""
             CREATE TABLE aside_total (
               id BLOB PRIMARY KEY, intents INTEGER NOT NULL, bytes INTEGER NOT NULL) STRICT, WITHOUT ROWID""", """
             INSERT INTO fill SELECT 'aside', x'' WHERE EXISTS (SELECT 1 FROM expired)""");

@@ -216,11 +216,11 @@ public final class DivergentTable {
         return new Outcome.Done();
     }
 
-    public static List<DivergentChange> listAfter(Database file, long after, int limit) {
+    static List<DivergentChange> listAfter(Database file, long after, int limit) {
         return file.queryAll(SELECT_SQL + "WHERE id>? ORDER BY id LIMIT ?", DivergentTable::read, after, limit);
     }
 
-    public static DivergentChange.Count count(Database file) {
+    static DivergentChange.Count count(Database file) {
         return file.queryFirst("SELECT count(*), count(unmerged) FROM divergent",
                 row -> new DivergentChange.Count(row.number(1), row.number(2))).orElseThrow();
     }

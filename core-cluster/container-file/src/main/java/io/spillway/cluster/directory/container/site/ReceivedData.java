@@ -37,7 +37,7 @@ final class ReceivedData {
     private final Map<VersionId, Arrived> arrivedVersions;
     private final boolean followsDeferred;
 
-    /** @param followsDeferred whether deferred sections have changed the bucket since the receiver asked for the data */
+    /** @param followsDeferred whether deferred sections have changed the bucket since the data was requested */
     ReceivedData(Transaction tx, List<Arrived> arrived, Graces graces, boolean followsDeferred) {
         this.tx = tx;
         this.graces = graces;

@@ -37,7 +37,7 @@ import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /** Builds the next replication section for the peer site from one consistent state of the file. */
-public final class SectionBuilder {
+final class SectionBuilder {
     /** The maximum number of changes, and of slots, read for one section. */
     private static final int MAX_ROWS = Section.MAX_CHANGES;
     /** This many objects are sent in parallel before a section, whatever their size. */
@@ -82,7 +82,7 @@ public final class SectionBuilder {
     }
 
     /** Returns the next section, or empty if the follower is up to date or unknown. */
-    public static Optional<Section> buildNext(Database file, Ask request) {
+    static Optional<Section> buildNext(Database file, Ask request) {
         // A log entry holds half as much again as the follower asks for. A long last item or the settings can exceed
         // that.
         for (int maxBytes = request.most();; maxBytes /= 2) {

@@ -24,7 +24,7 @@ import io.spillway.cluster.directory.sqlite.Database;
  * the latest state of each slot, so a slot that changes again cannot be sent as it was. It is sent with its last change,
  * and everything since its first change has to become visible together with that.
  */
-public final class SectionOrder {
+final class SectionOrder {
     private static final String SLOT = "key, iif(slot=" + ChangeTable.NAMED_SLOT + ", version, x'')";
     private static final String CLIENT_POSITION = ChangeTable.MAINTENANCE_KINDS.stream().sorted()
             .map(kind -> "'" + kind + "'").collect(Collectors.joining(",", "iif(kind IN (", "), 0, position)"));
@@ -74,7 +74,7 @@ public final class SectionOrder {
     }
 
     /** Searches the backlog for later writes to the slots that have changed between two positions. */
-    public static Rewrites findRewrites(Database file, long from, long until) {
+    static Rewrites findRewrites(Database file, long from, long until) {
         long last = Header.load(file).lastChange;
         long to = Math.min(until, last);
         var bySlot = findLastWrites(file, from, to, from);

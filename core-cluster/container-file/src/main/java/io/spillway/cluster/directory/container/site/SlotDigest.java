@@ -23,7 +23,7 @@ import io.spillway.cluster.directory.sqlite.Database;
  * A digest of consecutive version slots, which is equal at two sites if everything that clients see is equal. It covers
  * data by its checksums, and excludes locations and read times.
  */
-public final class SlotDigest {
+final class SlotDigest {
     private static final int PAGE_SIZE = 500;
 
     private final MessageDigest sha256;
@@ -38,7 +38,7 @@ public final class SlotDigest {
     }
 
     /** Digests up to {@code limit} slots after a mark. */
-    public static Check of(Database file, Optional<Mark> after, int limit) {
+    static Check of(Database file, Optional<Mark> after, int limit) {
         SlotDigest digest = new SlotDigest();
         List<VersionRow> rows = Listings.listVersionsAfter(file, after, limit);
         rows.forEach(row -> digest.add(file, row));
@@ -50,7 +50,7 @@ public final class SlotDigest {
     }
 
     /** Digests all slots in a key range. */
-    public static Check of(Database file, Stretch stretch) {
+    static Check of(Database file, Stretch stretch) {
         SlotDigest digest = new SlotDigest();
         Optional<Mark> after = stretch.after();
         List<VersionRow> page = Listings.listVersionsAfter(file, after, PAGE_SIZE);

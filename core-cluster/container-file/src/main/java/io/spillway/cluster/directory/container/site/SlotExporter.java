@@ -40,7 +40,7 @@ import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /** Converts a bucket's version rows and settings into the form in which sections carry them to the peer site. */
-public final class SlotExporter {
+final class SlotExporter {
     /** The encoded size of a plain object with all checksums, without its key and data. */
     private static final int PLAIN_ITEM_BYTES = 1_000;
 
@@ -62,7 +62,7 @@ public final class SlotExporter {
     }
 
     /** Returns a slot's version for a site that lacks it, or empty if it is missing or damaged. */
-    public static Optional<Item.Version> exportVersion(Database file, ObjectKey key, VersionId slot) {
+    static Optional<Item.Version> exportVersion(Database file, ObjectKey key, VersionId slot) {
         return VersionTable.findRow(file, key, slot).map(new SlotExporter(file, "", Map.of(), Map.of())::toItem)
                 .filter(Item.Version.class::isInstance).map(Item.Version.class::cast);
     }

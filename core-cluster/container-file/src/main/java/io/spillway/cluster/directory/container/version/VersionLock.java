@@ -30,6 +30,7 @@ public record VersionLock(ObjectLock terms, long ends) {
     private static final int FREED_FLAG = 0x10;
     private static final List<Mode> MODES = List.of(Mode.GOVERNANCE, Mode.COMPLIANCE);
     private static final List<LegalHold> HOLDS = List.of(LegalHold.OFF, LegalHold.ON);
+    /** These are the flags of a ledger entry. */
     private static final int DOUBTFUL_FLAG = 1;
     private static final int DELETABLE_FLAG = 2;
 

@@ -2,13 +2,16 @@ package io.spillway.cluster.directory.container.version;
 
 import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -21,6 +24,7 @@ import io.spillway.cluster.directory.container.schema.KeyRange;
 import io.spillway.cluster.directory.container.transaction.Transaction;
 import io.spillway.cluster.directory.container.version.VersionRow.Placement;
 import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.LoggedFile;
 import io.spillway.cluster.directory.sqlite.Row;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +38,7 @@ public final class VersionTable {
     private static final String SELECT_ROW = "SELECT " + COLUMNS + " FROM version v ";
     private static final String SELECT_WITH_ATTRIBUTES = "SELECT " + COLUMNS
             + ", a.value FROM version v LEFT JOIN attributes a ON a.version=v.version ";
+    private static final int ROWS_PER_TRANSACTION = 5000;
 
     private VersionTable() {}
 
@@ -224,5 +229,31 @@ public final class VersionTable {
                             row -> row.bytes(1), low, high, limit));
         }
         return keys.stream().limit(limit).toList();
+    }
+
+    /** Finds the keys of versions in any table by their IDs. It reads all current versions, in short transactions. */
+    public static Map<String, ObjectKey> findKeys(LoggedFile logged, Database file, Set<String> versions) {
+        String ids = versions.stream().collect(Collectors.joining("\",\"", "[\"", "\"]"));
+        String select = "SELECT lower(hex(version)), key FROM %s WHERE version IN (SELECT unhex(value) FROM"
+                + " json_each(?))";
+        Map<String, ObjectKey> keys = new HashMap<>();
+        Row.Reader<Boolean> found = row -> keys.put(row.text(1), Ids.toObjectKey(row.bytes(2))) == null;
+        Optional<byte[]> next = Optional.of(new byte[0]);
+        while (next.isPresent() && keys.size() < versions.size()) {
+            byte[] from = next.get();
+            next = logged.runReadStep(file, _ -> true, _ -> {
+                file.forEachRow(select.formatted(
+                        "(SELECT version, key FROM version WHERE key>=? ORDER BY key LIMIT ?)"),
+                        found, from,
+                        ROWS_PER_TRANSACTION, ids);
+                return file.queryFirst("SELECT key FROM version WHERE key>=? ORDER BY key LIMIT 1 OFFSET ?",
+                        row -> row.bytes(1), from,
+                        ROWS_PER_TRANSACTION);
+            });
+        }
+        // Last, since a version may have been replaced meanwhile. Both tables have an index by version.
+        file.forEachRow(select.formatted("former"), found, ids);
+        file.forEachRow(select.formatted("expired"), found, ids);
+        return keys;
     }
 }

@@ -187,8 +187,7 @@ public final class VersionWriter {
      * @param tags the new tags; empty to leave them unchanged
      */
     public static void replaceAttributes(Transaction tx, VersionRow row, ObjectVersion version,
-            ObjectAttributes attributes,
-            Optional<Tags> tags) {
+            ObjectAttributes attributes, Optional<Tags> tags) {
         tx.file().update("DELETE FROM attributes WHERE version=?", row.rawId());
         int checksum = AttributeTable.storeExtras(tx, row.rawId(),
                 new Extras(attributes, version.head().checksums(), version.head().partSizes()));

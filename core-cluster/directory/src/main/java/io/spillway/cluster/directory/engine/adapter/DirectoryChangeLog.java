@@ -17,7 +17,7 @@ import io.spillway.cluster.directory.StreamCommand.DropFollower;
 import io.spillway.cluster.directory.StreamCommand.Follow;
 import io.spillway.cluster.directory.StreamCommand.StopFollowing;
 import io.spillway.cluster.directory.container.ContainerReads;
-import io.spillway.cluster.directory.container.ContainerReads.Backlog;
+import io.spillway.cluster.directory.container.site.SiteReads.Backlog;
 import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
