@@ -45,7 +45,7 @@ public final class ReverseDirectoryTable {
     private ReverseDirectoryTable() {}
 
     static void add(Transaction tx, MetachunkRow row) {
-        for (Holding share : holdingsOf(tx, row)) {
+        for (Holding share : holdingsOf(row)) {
             PendingHoldings pending = tx.header().pendingHoldings;
             if (pending != null) {
                 bufferChange(tx, pending, row, share, /* adds= */ true);
@@ -58,7 +58,7 @@ public final class ReverseDirectoryTable {
     }
 
     static void remove(Transaction tx, MetachunkRow row) {
-        for (Holding share : holdingsOf(tx, row)) {
+        for (Holding share : holdingsOf(row)) {
             PendingHoldings pending = tx.header().pendingHoldings;
             if (pending != null) {
                 bufferChange(tx, pending, row, share, /* adds= */ false);
@@ -115,7 +115,7 @@ public final class ReverseDirectoryTable {
         tx.file().update("DELETE FROM holding WHERE id=?1 AND NOT EXISTS (SELECT 1 FROM held WHERE holding=?1)", id);
     }
 
-    private static List<Holding> holdingsOf(Transaction tx, MetachunkRow row) {
+    private static List<Holding> holdingsOf(MetachunkRow row) {
         return row.local() == null
                 ? List.of()
                 : Holding.of(row.replicas(), row.length(),

@@ -64,7 +64,7 @@ public final class IntentCommands {
                 Optional<VersionRow> version = rows.takeVersion(plan.generation())
                         .filter(row -> row.key().equals(plan.generation().key()));
                 if (version.isPresent() && version.get().value().metachunks() > 0
-                        && canStartMove(tx, version.get(), command)
+                        && canStartMove(version.get(), command)
                         && (free.remove(version.get().version())
                                 || tryClaimVersion(tx, intents, version.get(), command.movement()))) {
                     var intent = new Intent(plan.intent(), command.container(), plan.generation(), command.cause(),
@@ -264,7 +264,7 @@ public final class IntentCommands {
                 ChangeTable.recordChange(tx, Change.Kind.TIERED, version));
     }
 
-    private static boolean canStartMove(Transaction tx, VersionRow version, PlanIntents command) {
+    private static boolean canStartMove(VersionRow version, PlanIntents command) {
 
         boolean copied = version.value().placement() == Placement.BOTH;
         return switch (command.movement()) {
