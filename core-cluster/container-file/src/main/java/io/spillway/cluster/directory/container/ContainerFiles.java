@@ -408,7 +408,7 @@ public final class ContainerFiles implements AutoCloseable {
         }) == null;
     }
 
-    public int size() {
+    int size() {
         return open.size();
     }
 

@@ -13,6 +13,8 @@ import io.spillway.cluster.directory.FileCommand.Handoff;
 import io.spillway.cluster.directory.FileCommand.Handoff.Step;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.container.schema.ContainerSchema;
+import io.spillway.cluster.directory.container.transaction.Header;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
 

@@ -43,6 +43,7 @@ import io.spillway.cluster.directory.Writes;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.schema.ContainerSchema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

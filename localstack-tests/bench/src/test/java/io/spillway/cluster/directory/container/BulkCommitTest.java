@@ -42,6 +42,8 @@ import io.spillway.cluster.directory.TieringCommand.PlanIntents;
 import io.spillway.cluster.directory.UpkeepCommand.NoteCount;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.command.Operation;
+import io.spillway.cluster.directory.container.schema.ContainerSchema;
+import io.spillway.cluster.directory.container.transaction.Header;
 import io.spillway.cluster.directory.sqlite.Database;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -18,10 +18,13 @@ import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Intent.Generation;
-import io.spillway.cluster.directory.container.Ids;
-import io.spillway.cluster.directory.container.KeyRange;
-import io.spillway.cluster.directory.container.move.IntentTable;
+import io.spillway.cluster.directory.container.intent.IntentTable;
+import io.spillway.cluster.directory.container.schema.Ids;
+import io.spillway.cluster.directory.container.schema.KeyRange;
+import io.spillway.cluster.directory.container.version.AttributeTable;
+import io.spillway.cluster.directory.container.version.ExpiredTable;
 import io.spillway.cluster.directory.container.version.NoncurrentTable;
+import io.spillway.cluster.directory.container.version.ReadTable;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -48,7 +51,7 @@ public final class CandidatePage {
     private CandidatePage() {}
 
     /** May include an object whose metadata merely quotes the header of a manifest. */
-    public static List<Candidate> listManifests(Database file, String prefix, Optional<ObjectKey> after,
+    static List<Candidate> listManifests(Database file, String prefix, Optional<ObjectKey> after,
             Optional<Instant> since) {
         byte[] low = Ids.utf8(prefix);
         List<Object> values = new ArrayList<>(List.of(after.map(key -> Ids.successor(key.utf8())).orElse(low),
@@ -61,7 +64,7 @@ public final class CandidatePage {
                 "WHERE " + range + " AND instr(a.value, ?3)>0 ORDER BY v.key LIMIT ?4", values);
     }
 
-    public static List<Candidate> listAfter(Database file, byte[] after, int limit) {
+    static List<Candidate> listAfter(Database file, byte[] after, int limit) {
         return file.queryAll(
                 ReadTable.missingTablePrefix(file) + SELECT_CURRENT + "WHERE v.key>? ORDER BY v.key LIMIT ?",
                 row -> read(file, row), after, limit);
@@ -89,13 +92,13 @@ public final class CandidatePage {
                 values);
     }
 
-    public static Optional<Candidate> findCurrent(Database file, ObjectKey key) {
+    static Optional<Candidate> findCurrent(Database file, ObjectKey key) {
         return file.queryFirst(
                 ReadTable.missingTablePrefix(file) + SELECT_CURRENT + "WHERE v.key=? ORDER BY v.version DESC LIMIT 1",
                 row -> read(file, row), key.utf8());
     }
 
-    public static List<Optional<Candidate>> findCurrent(Database file, List<ObjectKey> keys) {
+    static List<Optional<Candidate>> findCurrent(Database file, List<ObjectKey> keys) {
         Map<ObjectKey, Candidate> found = new HashMap<>();
         file.allIn(ReadTable.missingTablePrefix(file) + SELECT_CURRENT + "WHERE v.key IN", row -> read(file, row),
                 keys.stream().map(ObjectKey::utf8).toList())
@@ -110,7 +113,7 @@ public final class CandidatePage {
     }
 
     /** Lists noncurrent and expired versions after an ID. Delete markers are skipped because they have no data. */
-    public static List<Candidate> listNoncurrent(Database file, byte[] after, int limit) {
+    static List<Candidate> listNoncurrent(Database file, byte[] after, int limit) {
         List<Candidate> found = new ArrayList<>(
                 file.queryAll(SELECT_NONCURRENT + "WHERE v.version>? AND v.size>0 ORDER BY v.version"
                         + " LIMIT ?", row -> readFormer(file, row), after, limit));
@@ -127,7 +130,7 @@ public final class CandidatePage {
     private static Candidate read(Database file, Row row) throws SQLException {
         VersionRow version = VersionRow.read(row);
         return toCandidate(version, row.bytesOrNull(10) != null,
-                VersionTable.readExtras(version, row, 11).attributes(),
+                AttributeTable.readExtras(version, row, 11).attributes(),
                 row.number(12) == 0 ? Optional.empty() : ReadTable.find(file, version));
     }
 
@@ -135,7 +138,7 @@ public final class CandidatePage {
         return toCandidate(version, hasOpenIntent,
                 version.value().attributes() == 0
                         ? ObjectAttributes.NONE
-                        : VersionTable.loadVersion(file, version).head().attributes(),
+                        : AttributeTable.loadVersion(file, version).head().attributes(),
                 ReadTable.find(file, version));
     }
 

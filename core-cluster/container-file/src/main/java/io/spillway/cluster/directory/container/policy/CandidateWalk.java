@@ -11,7 +11,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.CandidateFilter;
 import io.spillway.cluster.directory.command.RemoteCalls;
-import io.spillway.cluster.directory.container.KeyRange;
+import io.spillway.cluster.directory.container.schema.KeyRange;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.predicate.Pushdown;
@@ -47,7 +47,7 @@ public final class CandidateWalk implements RemoteCalls.Cursor {
     }
 
     /** Scans one step, and returns between zero and {@code limit} candidates. */
-    public List<Candidate> nextPage(Database file, int limit) {
+    List<Candidate> nextPage(Database file, int limit) {
         KeyRange range = left.removeFirst();
         if (keyAtOffset(file, range, 0).isEmpty()) {
             // Skip an empty range: a policy may name hundreds of prefixes, and the long statement below is prepared

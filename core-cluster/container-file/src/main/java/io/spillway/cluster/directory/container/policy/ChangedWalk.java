@@ -16,7 +16,7 @@ import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.IncrementalScan;
 import io.spillway.cluster.api.transition.Candidates.Review;
 import io.spillway.cluster.directory.command.RemoteCalls;
-import io.spillway.cluster.directory.container.KeyRange;
+import io.spillway.cluster.directory.container.schema.KeyRange;
 import io.spillway.cluster.directory.container.version.FileTimeTable;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.policy.fact.Facts.ElapsedFact;
@@ -178,7 +178,7 @@ public final class ChangedWalk implements RemoteCalls.Cursor {
     }
 
     /** Scans up to {@code limit} index entries, and returns the versions that may match. */
-    public List<Candidate> nextPage(Database file, int limit) {
+    List<Candidate> nextPage(Database file, int limit) {
         // Skip empty spans: most are empty, and the long statement below is prepared each time.
         while (!left.isEmpty() && remainderAfter(file, left.getFirst(), 0).isEmpty()) {
             left.removeFirst();

@@ -22,24 +22,25 @@ import io.spillway.cluster.directory.Section.Item;
 import io.spillway.cluster.directory.Section.Pointer;
 import io.spillway.cluster.directory.Section.Settings;
 import io.spillway.cluster.directory.command.Cbor;
-import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.change.FollowerTable;
+import io.spillway.cluster.directory.container.intent.IntentTable;
 import io.spillway.cluster.directory.container.location.MetachunkTable;
 import io.spillway.cluster.directory.container.location.VerificationTable;
-import io.spillway.cluster.directory.container.move.IntentCommands;
-import io.spillway.cluster.directory.container.move.IntentTable;
-import io.spillway.cluster.directory.container.policy.ReadTable;
 import io.spillway.cluster.directory.container.setting.LifecycleTable;
 import io.spillway.cluster.directory.container.setting.NotificationTable;
 import io.spillway.cluster.directory.container.setting.SettingTable;
 import io.spillway.cluster.directory.container.setting.TagTable;
-import io.spillway.cluster.directory.container.version.Renames;
+import io.spillway.cluster.directory.container.transaction.Header;
+import io.spillway.cluster.directory.container.version.AttributeTable;
+import io.spillway.cluster.directory.container.version.ReadTable;
+import io.spillway.cluster.directory.container.version.RenameTable;
 import io.spillway.cluster.directory.container.version.VersionRow;
 import io.spillway.cluster.directory.container.version.VersionRow.Placement;
 import io.spillway.cluster.directory.container.version.VersionTable;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /** Converts a bucket's version rows and settings into the form in which sections carry them to the peer site. */
-public final class SlotExporter {
+final class SlotExporter {
     /** The encoded size of a plain object with all checksums, without its key and data. */
     private static final int PLAIN_ITEM_BYTES = 1_000;
 
@@ -55,13 +56,13 @@ public final class SlotExporter {
         this.file = file;
         this.readable = readable;
         this.unsendable = unsendable;
-        this.hasRenames = Renames.hasRenames(file);
-        this.sendsPointers = !readable.isEmpty() && ChangeTable.followers(file).stream()
+        this.hasRenames = RenameTable.hasRenames(file);
+        this.sendsPointers = !readable.isEmpty() && FollowerTable.followers(file).stream()
                 .anyMatch(each -> each.name().equals(follower) && each.points() && !each.dropped());
     }
 
     /** Returns a slot's version for a site that lacks it, or empty if it is missing or damaged. */
-    public static Optional<Item.Version> exportVersion(Database file, ObjectKey key, VersionId slot) {
+    static Optional<Item.Version> exportVersion(Database file, ObjectKey key, VersionId slot) {
         return VersionTable.findRow(file, key, slot).map(new SlotExporter(file, "", Map.of(), Map.of())::toItem)
                 .filter(Item.Version.class::isInstance).map(Item.Version.class::cast);
     }
@@ -93,11 +94,11 @@ public final class SlotExporter {
         if (body.filter(small -> !hasValidChecksum(small)).isPresent()) {
             return new Item.Late(row.key(), row.publicId(), Section.DAMAGED_REASON);
         }
-        ObjectVersion version = VersionTable.loadVersion(file, row);
+        ObjectVersion version = AttributeTable.loadVersion(file, row);
         return new Item.Version(version.head(), row.version(), row.value().named(), row.value().stamp(),
                 Instant.ofEpochMilli(row.created()), row.modified(), row.digest(), row.value().metachunks(), body,
                 remotePointerOf(row),
-                hasRenames ? Renames.find(file, row.version()).map(Renames.Keys::origin) : Optional.empty(),
+                hasRenames ? RenameTable.find(file, row.version()).map(RenameTable.Keys::origin) : Optional.empty(),
                 Optional.ofNullable(row.exemptUntil()).map(Instant::ofEpochMilli),
                 Optional.ofNullable(row.lastRead()).map(Instant::ofEpochMilli), ReadTable.find(file, row));
     }
@@ -115,7 +116,7 @@ public final class SlotExporter {
                         MetachunkTable.listFromOffset(file, row.rawId(), 0, 1).getFirst(),
                         IntentTable.findLatestForVersion(file, row.version())
                                 .filter(move -> move.movement() instanceof Movement.Tier)
-                                .map(move -> IntentCommands.withState(move, new Planned()))));
+                                .map(move -> IntentTable.withState(move, new Planned()))));
     }
 
     /** Verifies the checksum of an inline body, which is a single block. */

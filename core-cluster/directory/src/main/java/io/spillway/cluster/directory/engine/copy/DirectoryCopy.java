@@ -22,8 +22,6 @@ import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.api.state.LogPosition;
-import io.spillway.cluster.api.file.FileTrees;
-import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.link.NodeClient;

@@ -18,9 +18,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.state.LogPosition;
-import io.spillway.cluster.directory.FileCommand.Handoff;
 import io.spillway.cluster.directory.FileCommand.Handoff.Step;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.HandoffState;
@@ -29,8 +26,6 @@ import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
 import io.spillway.cluster.directory.engine.protocol.LeaderCalls;
 import io.spillway.cluster.directory.engine.protocol.RemoteGroup;
 import io.spillway.cluster.directory.engine.apply.RootFeed;
-import io.spillway.cluster.directory.engine.storage.GroupFiles;
-import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.link.RefusedCall;
 

@@ -30,7 +30,6 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatTooNewException;
 import io.spillway.cluster.api.name.HexId;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.Directory.OperationId;
 import io.spillway.cluster.directory.Refusal;
