@@ -1,6 +1,14 @@
 package io.spillway.appliance.architecture;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
@@ -9,11 +17,10 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import com.tngtech.archunit.library.dependencies.SliceAssignment;
-import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.spillway.admin.AdminClient;
 import io.spillway.appliance.node.NodeRestore;
 import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.directory.engine.RootQueries;
 
@@ -21,6 +28,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** The house of docs/internals/architecture.md: who may know whom, ourselves and the libraries. */
 @ArchTag("slow")
@@ -52,22 +60,8 @@ class ArchitectureTest {
                 }
             });
 
-    /** The subjects of a bucket's file share their transactions, and those of the engine its groups. Each is one slice. */
     @ArchTest
-    static final ArchRule NO_PACKAGE_CYCLES = slices().assignedFrom(new SliceAssignment() {
-        @Override
-        public SliceIdentifier getIdentifierOf(JavaClass type) {
-            return type.getPackageName().startsWith("io.spillway.")
-                    ? SliceIdentifier
-                            .of(type.getPackageName().replaceFirst("(\\.directory\\.(container|engine))\\..*", "$1"))
-                    : SliceIdentifier.ignore();
-        }
-
-        @Override
-        public String getDescription() {
-            return "packages";
-        }
-    }).should().beFreeOfCycles();
+    static final ArchRule NO_PACKAGE_CYCLES = slices().matching("io.spillway.(**)").should().beFreeOfCycles();
 
     /** These classes are public only because the subjects of a bucket's file use each other. */
     @ArchTest
@@ -90,10 +84,10 @@ class ArchitectureTest {
     static final ArchRule AZURE_STAYS_IN_ITS_CONNECTOR = only("com.azure..", "io.spillway.cloud.azure..");
 
     @ArchTest
-    static final ArchRule RATIS_STAYS_IN_THE_DIRECTORY = only("org.apache.ratis..", "io.spillway.cluster.directory..");
+    static final ArchRule RATIS_STAYS_IN_THE_LOG = only("org.apache.ratis..", "io.spillway.cluster.directory.raft");
 
     @ArchTest
-    static final ArchRule SQLITE_STAYS_IN_THE_DIRECTORY = only("org.sqlite..", "io.spillway.cluster.directory..");
+    static final ArchRule SQLITE_STAYS_IN_ITS_PACKAGE = only("org.sqlite..", "io.spillway.cluster.directory.sqlite");
 
     /** All other code takes a port. A node and a restore open the engine, and wire its first callers. */
     @ArchTest
@@ -170,6 +164,23 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule NO_JAVA_SERIALISATION = noClasses().should().dependOnClassesThat()
             .haveFullyQualifiedName("java.io.ObjectInputStream");
+
+    /** A larger module has more than one subject. */
+    @ArchTest
+    static void noModuleHasMoreThan30000Lines(JavaClasses unused) throws IOException {
+        Map<Path, Long> lines = new HashMap<>();
+        try (Stream<Path> sources = Files.find(Path.of(".."), 4, (path, _) -> path.endsWith("src/main"))) {
+            for (Path module : sources.toList()) {
+                for (Path file : FileTrees.walk(module)) {
+                    if (file.toString().endsWith(".java")) {
+                        lines.merge(module, (long) Files.readAllLines(file).size(), Long::sum);
+                    }
+                }
+            }
+        }
+        assertThat(lines).hasSizeGreaterThan(30)
+                .allSatisfy((module, count) -> assertThat(count).as("%s", module).isLessThanOrEqualTo(30_000));
+    }
 
     private static ArchRule only(String library, String... homes) {
         // A prefix is compared several times faster than ArchUnit's pattern, and this runs for every dependency.

@@ -1,6 +1,5 @@
 package io.spillway.membership;
 
-import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -29,6 +28,7 @@ import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.directory.engine.member.GroupMember;
 import io.spillway.cluster.directory.engine.placement.NodeAdmission;
 import io.spillway.cluster.directory.engine.port.MemberDirectory;
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.NodeCall;

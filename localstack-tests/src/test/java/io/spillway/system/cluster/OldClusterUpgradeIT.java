@@ -49,7 +49,7 @@ class OldClusterUpgradeIT {
                         .hasMessageContainingAll(nodes.address(0), "Nothing was changed", "Stop all nodes");
                 assertFormat(nodes, 2, level);
                 nodes.restart(2);
-                assertThatThrownBy(nodes::addEmbedded)
+                assertThatThrownBy(nodes::add)
                         .hasMessageContaining("the cluster is at format level " + level);
 
                 // This node later gets entries of the old level, which the others have applied with the old release.

@@ -1,6 +1,5 @@
 package io.spillway.system.encryption;
 
-import io.spillway.system.release.Release;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +12,7 @@ import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.AdminApi;
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.release.Release;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

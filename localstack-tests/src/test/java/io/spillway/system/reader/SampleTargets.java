@@ -114,6 +114,7 @@ final class SampleTargets implements AutoCloseable {
                 rules: [{ name: all, when: object.size > 0, then: { tier: encrypted } }]
                 """);
         run("bucket", "offload", share, "freed", "--policy", policy, "--yes", "--wait");
+        run("node", "folder", "add", "--free", share);
         run("bucket", "free-source", share, "freed", "--grace", "0s", "--idle", "0s", "--accept", "hidden-attributes",
                 "--yes", "--wait");
         assertThat(share.resolve("readings.csv")).doesNotExist();

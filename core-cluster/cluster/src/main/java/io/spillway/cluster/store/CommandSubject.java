@@ -1,6 +1,5 @@
 package io.spillway.cluster.store;
 
-import io.spillway.cluster.directory.Outcome;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -12,6 +11,7 @@ import io.spillway.cluster.api.object.MultipartUploads.UploadId;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 
 /** The bucket, object or upload that a command addresses, used to turn refusals into client errors. */

@@ -1,11 +1,5 @@
 package io.spillway.cluster.store;
 
-import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.ContainerCommand;
-import io.spillway.cluster.directory.Command;
-import io.spillway.cluster.api.object.RequestContext.Principal;
-import io.spillway.cluster.api.object.RequestContext;
-import io.spillway.cluster.api.change.Origin;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
+import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -26,9 +21,14 @@ import io.spillway.cluster.api.object.ObjectLock.DefaultRetention;
 import io.spillway.cluster.api.object.ObjectLock.Retention;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.PendingVersion;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.cluster.conscience.Conscience;
+import io.spillway.cluster.directory.Command;
+import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.Directory;
+import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.topology.GroupPlanner;
 import io.spillway.cluster.placement.Placement;
 import io.spillway.cluster.placement.StoragePolicies;

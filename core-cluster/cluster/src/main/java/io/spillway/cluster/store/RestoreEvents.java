@@ -71,7 +71,7 @@ public final class RestoreEvents {
             throws ObjectStoreException {
         if (hasMatchingRule(bucket, version, ObjectEvent.RESTORING)) {
             Outcome.Applied _ = node.propose(context,
-                            new TieringCommand.NoteRestore(bucket.ref(), version.key(), version.version(), false))
+                    new TieringCommand.NoteRestore(bucket.ref(), version.key(), version.version(), false))
                     .applied();
         }
         if (hasMatchingRule(bucket, version, ObjectEvent.RESTORED)) {

@@ -1,6 +1,5 @@
 package io.spillway.cluster.store;
 
-import io.spillway.cluster.directory.Outcome;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,6 +27,7 @@ import io.spillway.cluster.directory.ContainerRows.UploadEntry;
 import io.spillway.cluster.directory.ContainerRows.UploadHead;
 import io.spillway.cluster.directory.ObjectCommand;
 import io.spillway.cluster.directory.ObjectHead;
+import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.encryption.ObjectEncryption;
 import org.jspecify.annotations.Nullable;
 
@@ -60,9 +60,9 @@ final class UploadCompletion {
         ObjectHead head = buildHead(upload.head(), parts);
         requireClaim(asked.claim(), upload.head(), head);
         Outcome outcome = node.propose(context, Origin.Way.UPLOAD,
-                        new ObjectCommand.CompleteUpload(container.ref(), ref.id(), version,
-                                parts.stream().map(PartStat::number).toList(), head.etag(), head.checksums(),
-                                asked.condition(), node.settings().graces()));
+                new ObjectCommand.CompleteUpload(container.ref(), ref.id(), version,
+                        parts.stream().map(PartStat::number).toList(), head.etag(), head.checksums(),
+                        asked.condition(), node.settings().graces()));
         return head.stat(container.name(),
                 PendingWrite.requireWritten(CommandSubject.of(ref, asked.condition()).requireApplied(outcome)));
     }

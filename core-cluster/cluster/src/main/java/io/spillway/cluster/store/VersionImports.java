@@ -154,9 +154,10 @@ final class VersionImports implements ObjectImports {
     private ObjectStat commitSingle(RequestContext context, UncommittedVersion object) throws ObjectStoreException {
         ContainerName bucket = object.write().container().name();
         ImportObject command = prepareCommit(object);
-        ObjectStat stat = object.head().stat(bucket, PendingWrite.requireWritten(object.write().commit(Origin.Way.DIRECT,
-                command,
-                CommandSubject.of(bucket, object.head().key(), object.condition()))));
+        ObjectStat stat = object.head().stat(bucket,
+                PendingWrite.requireWritten(object.write().commit(Origin.Way.DIRECT,
+                        command,
+                        CommandSubject.of(bucket, object.head().key(), object.condition()))));
         if (command.lastRead().isEmpty() && object.history().lastRead().isPresent()) {
             importRead(context, stat.ref(), object.history().lastRead().get());
         }

@@ -33,6 +33,8 @@ import io.spillway.cloud.api.TargetCapabilities.StatEvidence;
 import io.spillway.cloud.api.UploadJournal;
 import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.location.Location;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Intent.Generation;
@@ -40,7 +42,6 @@ import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.cluster.api.transition.RemoteObjects.Grade;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
-import io.spillway.cluster.api.transition.RemoteObjects.Version;
 import io.spillway.cluster.api.verdict.AuditClaims;
 import io.spillway.cluster.api.verdict.Check;
 import io.spillway.cluster.api.verdict.Depth;
@@ -185,9 +186,11 @@ class TargetAuditTest extends EngineScenario {
         return node.directory().objects().page(node.bucket().ref(), 0, 100);
     }
 
+    private record Version(ObjectKey key, VersionId version, long size, String target, RemoteObjects.Doubt doubt) {}
+
     private List<Version> lost() throws Exception {
         return new LostVersions(node.engine().readability()).page(Optional.empty()).versions().stream()
-                .map(lost -> new RemoteObjects.Version(lost.version().key(), lost.version().version(),
+                .map(lost -> new Version(lost.version().key(), lost.version().version(),
                         lost.version().length(),
                         lost.loss().target().orElseThrow(), new RemoteObjects.Doubt(
                                 RemoteObjects.Cause.valueOf(lost.loss().kind().name()),

@@ -9,7 +9,6 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Intent.Generation;
@@ -142,13 +141,4 @@ public interface RemoteObjects {
      */
     record Note(long id, String key, Proof proof) {}
 
-    /** A page of versions that cannot be read, for which only nodes of format 25 ask. */
-    record Unreadable(List<Version> versions, Optional<ObjectKey> next) {
-        public Unreadable {
-            versions = List.copyOf(versions);
-        }
-    }
-
-    /** A version whose remote data is unreadable. */
-    record Version(ObjectKey key, VersionId version, long size, String target, Doubt doubt) {}
 }

@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.engine.member.DirectorySettings;
-import io.spillway.cluster.directory.Writes;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
@@ -24,6 +22,8 @@ import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.OpenUploads;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.UpkeepCommand;
+import io.spillway.cluster.directory.Writes;
+import io.spillway.cluster.directory.engine.member.DirectorySettings;
 import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.engine.member.DirectorySettings;
-import io.spillway.cluster.directory.Writes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -45,6 +43,8 @@ import io.spillway.cluster.directory.SealedSecret;
 import io.spillway.cluster.directory.SealedWebhook;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.Settings;
+import io.spillway.cluster.directory.Writes;
+import io.spillway.cluster.directory.engine.member.DirectorySettings;
 import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

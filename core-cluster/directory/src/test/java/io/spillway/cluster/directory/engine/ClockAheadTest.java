@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.engine.member.DirectorySettings;
-import io.spillway.cluster.directory.Writes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -28,6 +26,8 @@ import io.spillway.cluster.api.transition.Expiry.Due;
 import io.spillway.cluster.api.transition.Expiry.Result;
 import io.spillway.cluster.directory.ObjectCommand.CommitObject;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Writes;
+import io.spillway.cluster.directory.engine.member.DirectorySettings;
 import io.spillway.policy.predicate.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.engine.protocol.Retries;
-import io.spillway.cluster.directory.Writes;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,9 +35,11 @@ import io.spillway.cluster.api.view.DirectoryRows;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.Writes;
 import io.spillway.cluster.directory.engine.NodesTogether.Node;
-import io.spillway.cluster.directory.engine.placement.Groups;
 import io.spillway.cluster.directory.engine.offline.ForcedQuorum;
+import io.spillway.cluster.directory.engine.placement.Groups;
+import io.spillway.cluster.directory.engine.protocol.Retries;
 import io.spillway.cluster.directory.engine.storage.GroupFolders;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.directory.topology.GroupMap.Group;

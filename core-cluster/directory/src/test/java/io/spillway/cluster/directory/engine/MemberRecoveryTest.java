@@ -1,9 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.engine.storage.Staging;
-import io.spillway.cluster.directory.engine.storage.GroupFiles;
-import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
-import io.spillway.cluster.directory.Writes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,11 +29,15 @@ import io.spillway.cluster.api.view.DirectoryRows;
 import io.spillway.cluster.directory.FileCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.Writes;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.engine.NodesTogether.Node;
 import io.spillway.cluster.directory.engine.copy.FileTransfer;
 import io.spillway.cluster.directory.engine.offline.ForcedQuorum;
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
+import io.spillway.cluster.directory.engine.storage.GroupFiles;
+import io.spillway.cluster.directory.engine.storage.Staging;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;

@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.engine.member.GroupMember;
-import io.spillway.cluster.directory.engine.member.DirectorySettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -29,6 +27,8 @@ import io.spillway.cluster.api.FreePorts;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.cluster.directory.engine.member.DirectorySettings;
+import io.spillway.cluster.directory.engine.member.GroupMember;
 import io.spillway.cluster.directory.engine.placement.GroupBalancer;
 import io.spillway.cluster.directory.engine.placement.NodeAdmission;
 import io.spillway.cluster.directory.raft.ReplicatedLogSettings;

@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.engine.member.DirectorySettings;
-import io.spillway.cluster.directory.Writes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -19,11 +17,13 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Writes;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.container.ContainerFile;
-import io.spillway.cluster.directory.engine.storage.DirectoryDiskSpace;
 import io.spillway.cluster.directory.engine.apply.FileWorkers;
 import io.spillway.cluster.directory.engine.apply.GroupApplier;
+import io.spillway.cluster.directory.engine.member.DirectorySettings;
+import io.spillway.cluster.directory.engine.storage.DirectoryDiskSpace;
 import io.spillway.cluster.directory.engine.storage.GroupFiles;
 import io.spillway.cluster.directory.sqlite.VolumeExhaustedException;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;

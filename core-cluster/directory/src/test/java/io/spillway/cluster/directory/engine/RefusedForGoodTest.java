@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.engine.member.DirectorySettings;
-import io.spillway.cluster.directory.Writes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +35,9 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.SealedSecret;
 import io.spillway.cluster.directory.TieringCommand.Stay;
+import io.spillway.cluster.directory.Writes;
 import io.spillway.cluster.directory.container.ContainerFiles.Damage;
+import io.spillway.cluster.directory.engine.member.DirectorySettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

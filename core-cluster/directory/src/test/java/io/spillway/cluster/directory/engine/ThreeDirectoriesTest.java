@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.engine.storage.Staging;
-import io.spillway.cluster.directory.Writes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -32,8 +30,10 @@ import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.view.DirectoryRows;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Writes;
 import io.spillway.cluster.directory.engine.NodesTogether.Node;
 import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
+import io.spillway.cluster.directory.engine.storage.Staging;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.engine.member.DirectorySettings;
-import io.spillway.cluster.directory.Writes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -44,6 +42,8 @@ import io.spillway.cluster.api.transition.Transitions.Advance;
 import io.spillway.cluster.directory.ObjectCommand.CommitObject;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Writes;
+import io.spillway.cluster.directory.engine.member.DirectorySettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.raft;
 
-import io.spillway.cluster.directory.raft.Batcher.Proposal;
-import io.spillway.cluster.api.state.LogPosition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +21,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.state.LogPosition;
+import io.spillway.cluster.directory.raft.Batcher.Proposal;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.raft;
 
-import io.spillway.cluster.directory.raft.Batcher.Proposal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -12,6 +11,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import io.spillway.cluster.directory.raft.Batcher.Proposal;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 

@@ -13,7 +13,6 @@ import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
-import io.spillway.cluster.api.transition.RemoteObjects.Unreadable;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.Holding;
@@ -92,11 +91,6 @@ public interface FileMaintenanceReads extends MaintenanceReads {
     @Override
     default Optional<Held> remoteObject(VersionId version) {
         return VerificationTable.findByVersion(file(), Ids.toBytes(version));
-    }
-
-    @Override
-    default Unreadable unreadable(Optional<ObjectKey> after) {
-        return UnreadableVersions.list(file(), after.map(ObjectKey::utf8).orElse(new byte[0]));
     }
 
     @Override

@@ -13,7 +13,6 @@ import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
-import io.spillway.cluster.api.transition.RemoteObjects.Unreadable;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.Holding;
@@ -48,8 +47,6 @@ public interface MaintenanceReads {
     Optional<Held> remoteObject(long id);
 
     Optional<Held> remoteObject(VersionId version);
-
-    Unreadable unreadable(Optional<ObjectKey> after);
 
     /** Advances a search for locked versions by one step. */
     Optional<ObjectKey> locked(LockedWalk walk);

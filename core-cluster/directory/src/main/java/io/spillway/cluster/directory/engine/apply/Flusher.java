@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine.apply;
 
-import io.spillway.cluster.directory.engine.storage.GroupFiles;
-import io.spillway.cluster.directory.engine.storage.DirectoryDiskSpace;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -17,6 +15,8 @@ import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.engine.member.DirectorySettings;
+import io.spillway.cluster.directory.engine.storage.DirectoryDiskSpace;
+import io.spillway.cluster.directory.engine.storage.GroupFiles;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.LoggedFile;
@@ -48,7 +48,8 @@ public final class Flusher implements AutoCloseable {
     private final Thread thread;
     private volatile boolean stopped;
 
-    public Flusher(GroupFiles files, DirectoryDiskSpace diskSpace, GroupApplier applier, ReplicatedLog log, GroupTime time,
+    public Flusher(GroupFiles files, DirectoryDiskSpace diskSpace, GroupApplier applier, ReplicatedLog log,
+            GroupTime time,
             DirectorySettings settings) {
         this.files = files;
         this.diskSpace = diskSpace;

@@ -1,9 +1,5 @@
 package io.spillway.cluster.directory.engine.apply;
 
-import io.spillway.cluster.directory.engine.storage.GroupFiles;
-import io.spillway.cluster.directory.engine.storage.DirectoryDiskSpace;
-import io.spillway.cluster.directory.container.ContainerFiles;
-import java.util.OptionalLong;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +37,10 @@ import io.spillway.cluster.directory.UpkeepCommand;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.ContainerFile;
+import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.container.ContainerWork;
+import io.spillway.cluster.directory.engine.storage.DirectoryDiskSpace;
+import io.spillway.cluster.directory.engine.storage.GroupFiles;
 import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.directory.raft.BatchApplier;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;

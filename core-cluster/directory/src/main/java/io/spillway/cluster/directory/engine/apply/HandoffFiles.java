@@ -1,19 +1,20 @@
 package io.spillway.cluster.directory.engine.apply;
 
-import io.spillway.cluster.directory.engine.storage.GroupFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Predicate;
+
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.FileCommand.Handoff;
 import io.spillway.cluster.directory.FileCommand.Handoff.Step;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.HandoffState;
+import io.spillway.cluster.directory.engine.storage.GroupFiles;
 import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.function.Predicate;
 
 /** Swaps the files of a moving bucket into its destination group, as the steps of the handoff are applied there. */
 public final class HandoffFiles {

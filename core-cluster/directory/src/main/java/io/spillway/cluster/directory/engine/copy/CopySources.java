@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine.copy;
 
-import io.spillway.cluster.directory.engine.protocol.OtherMembers;
-import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
@@ -16,6 +14,8 @@ import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 
 import io.spillway.cluster.api.schedule.Waits;
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
+import io.spillway.cluster.directory.engine.protocol.OtherMembers;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.NodeClient;
 import io.spillway.cluster.link.RefusedCall;

@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine.copy;
 
-import io.spillway.cluster.directory.engine.storage.Staging;
-import io.spillway.cluster.directory.engine.storage.GroupFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -18,10 +16,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerFiles;
+import io.spillway.cluster.directory.engine.storage.GroupFiles;
+import io.spillway.cluster.directory.engine.storage.Staging;
 import io.spillway.cluster.directory.group.WorkIndex;
-import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.link.NodeClient;

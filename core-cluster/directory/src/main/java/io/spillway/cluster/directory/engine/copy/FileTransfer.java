@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine.copy;
 
-import io.spillway.cluster.directory.engine.storage.Staging;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -26,6 +25,7 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 
+import io.spillway.cluster.directory.engine.storage.Staging;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**

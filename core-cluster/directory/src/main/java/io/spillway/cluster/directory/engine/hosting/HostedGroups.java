@@ -1,9 +1,5 @@
 package io.spillway.cluster.directory.engine.hosting;
 
-import io.spillway.cluster.directory.engine.storage.Staging;
-import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
-import io.spillway.cluster.directory.engine.storage.GroupFiles;
-import io.spillway.cluster.directory.engine.storage.GroupFolders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,13 +26,17 @@ import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.container.HandoffState;
-import io.spillway.cluster.directory.engine.member.DirectorySettings;
-import io.spillway.cluster.directory.engine.member.GroupMember;
 import io.spillway.cluster.directory.engine.copy.CopySources;
 import io.spillway.cluster.directory.engine.copy.DirectoryCopy;
+import io.spillway.cluster.directory.engine.member.DirectorySettings;
+import io.spillway.cluster.directory.engine.member.GroupMember;
 import io.spillway.cluster.directory.engine.offline.ForcedQuorum;
 import io.spillway.cluster.directory.engine.protocol.OtherMembers;
 import io.spillway.cluster.directory.engine.protocol.RemoteGroup;
+import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
+import io.spillway.cluster.directory.engine.storage.GroupFiles;
+import io.spillway.cluster.directory.engine.storage.GroupFolders;
+import io.spillway.cluster.directory.engine.storage.Staging;
 import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.topology.GroupMap;
@@ -133,7 +133,8 @@ public final class HostedGroups implements AutoCloseable {
                 root.isAlone()
                         ? Optional.empty()
                         : Optional.of(root.others().forReplica(group, readLabelOrDefault(group).name())),
-                Optional.<DirectoryGroup.Root>of(root).filter(_ -> group != GroupMap.ROOT_GROUP), clock, monotonicClock, random);
+                Optional.<DirectoryGroup.Root>of(root).filter(_ -> group != GroupMap.ROOT_GROUP), clock, monotonicClock,
+                random);
         if (!root.isAlone()) {
             absent.remove(replica.name());
         }

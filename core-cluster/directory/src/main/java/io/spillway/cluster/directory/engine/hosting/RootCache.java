@@ -1,10 +1,5 @@
 package io.spillway.cluster.directory.engine.hosting;
 
-import io.spillway.cluster.directory.engine.protocol.RemoteGroup;
-import io.spillway.cluster.directory.engine.apply.RootFeed;
-import io.spillway.cluster.directory.engine.copy.CopySources;
-import io.spillway.cluster.directory.engine.storage.GroupFiles;
-import io.spillway.cluster.directory.engine.protocol.Retries;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -23,6 +18,11 @@ import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.engine.apply.GroupApplier;
 import io.spillway.cluster.directory.engine.apply.GroupTime;
+import io.spillway.cluster.directory.engine.apply.RootFeed;
+import io.spillway.cluster.directory.engine.copy.CopySources;
+import io.spillway.cluster.directory.engine.protocol.RemoteGroup;
+import io.spillway.cluster.directory.engine.protocol.Retries;
+import io.spillway.cluster.directory.engine.storage.GroupFiles;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.directory.raft.CoalescedRead;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -69,7 +69,8 @@ final class RootCache implements AutoCloseable {
 
     private NamespaceFile fetch(RootFeed.Update update) throws IOException {
         Path copy = folder.resolve(UUID.randomUUID() + ".db");
-        new CopySources(root.client(), root.addresses(), () -> !closed).fetch(GroupFiles.NAMESPACE_FILE, update.applied(), OptionalLong.empty(),
+        new CopySources(root.client(), root.addresses(), () -> !closed).fetch(GroupFiles.NAMESPACE_FILE,
+                update.applied(), OptionalLong.empty(),
                 copy);
         return NamespaceFile.open(copy, false, clock);
     }

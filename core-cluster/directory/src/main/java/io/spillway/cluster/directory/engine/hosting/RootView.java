@@ -1,8 +1,5 @@
 package io.spillway.cluster.directory.engine.hosting;
 
-import io.spillway.cluster.directory.ContainerCommand;
-import io.spillway.cluster.directory.Command;
-import io.spillway.cluster.directory.engine.protocol.RemoteGroup;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -18,12 +15,15 @@ import java.util.function.LongSupplier;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Waits;
+import io.spillway.cluster.directory.Command;
+import io.spillway.cluster.directory.ContainerCommand;
+import io.spillway.cluster.directory.engine.apply.GroupTime;
 import io.spillway.cluster.directory.engine.member.GroupMember;
 import io.spillway.cluster.directory.engine.protocol.OtherMembers;
+import io.spillway.cluster.directory.engine.protocol.RemoteGroup;
 import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
-import io.spillway.cluster.directory.engine.storage.GroupFolders;
-import io.spillway.cluster.directory.engine.apply.GroupTime;
 import io.spillway.cluster.directory.engine.replica.ReadBarrier;
+import io.spillway.cluster.directory.engine.storage.GroupFolders;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.directory.topology.BucketHome;
 import io.spillway.cluster.directory.topology.GroupMap;

@@ -1,9 +1,5 @@
 package io.spillway.cluster.directory.engine.offline;
 
-import io.spillway.cluster.directory.engine.copy.CopySources;
-import io.spillway.cluster.directory.engine.protocol.OtherMembers;
-import io.spillway.cluster.directory.engine.storage.Staging;
-import io.spillway.cluster.directory.engine.storage.GroupFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,8 +12,12 @@ import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatTooNewException;
 import io.spillway.cluster.directory.container.schema.ContainerSchema;
+import io.spillway.cluster.directory.engine.copy.CopySources;
 import io.spillway.cluster.directory.engine.member.GroupMember;
+import io.spillway.cluster.directory.engine.protocol.OtherMembers;
+import io.spillway.cluster.directory.engine.storage.GroupFiles;
 import io.spillway.cluster.directory.engine.storage.GroupFolders;
+import io.spillway.cluster.directory.engine.storage.Staging;
 import io.spillway.cluster.directory.namespace.NamespaceSchema;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;

@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine.placement;
 
-import io.spillway.cluster.api.registry.StateStore;
-import io.spillway.cluster.directory.engine.protocol.NodeCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -18,6 +16,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.job.JobHistory;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.FileCommand.Handoff;
 import io.spillway.cluster.directory.FileCommand.Handoff.Step;
@@ -25,9 +24,10 @@ import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.container.ContainerReads;
-import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
-import io.spillway.cluster.directory.engine.protocol.RemoteGroup;
 import io.spillway.cluster.directory.engine.hosting.RootView;
+import io.spillway.cluster.directory.engine.protocol.NodeCalls;
+import io.spillway.cluster.directory.engine.protocol.RemoteGroup;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import io.spillway.cluster.directory.engine.routing.RoutedProposal;
 import io.spillway.cluster.directory.topology.BucketHome;
 import io.spillway.cluster.directory.topology.BucketLoad;

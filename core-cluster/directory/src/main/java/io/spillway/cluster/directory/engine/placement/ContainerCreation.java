@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine.placement;
 
-import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -35,6 +34,7 @@ import io.spillway.cluster.directory.NamespaceCommand.FreeName;
 import io.spillway.cluster.directory.NamespaceCommand.ReserveName;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import io.spillway.cluster.directory.engine.routing.RoutedProposal;
 import io.spillway.cluster.directory.topology.GroupMap;

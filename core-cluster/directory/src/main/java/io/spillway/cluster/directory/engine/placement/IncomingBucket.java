@@ -1,8 +1,5 @@
 package io.spillway.cluster.directory.engine.placement;
 
-import io.spillway.cluster.directory.engine.storage.Staging;
-import io.spillway.cluster.directory.engine.apply.HandoffFiles;
-import io.spillway.cluster.directory.engine.protocol.NodeCalls.Move;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -21,11 +18,14 @@ import java.util.concurrent.TimeoutException;
 import io.spillway.cluster.directory.FileCommand.Handoff.Step;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.HandoffState;
-import io.spillway.cluster.directory.engine.copy.CopySources;
-import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
-import io.spillway.cluster.directory.engine.protocol.LeaderCalls;
-import io.spillway.cluster.directory.engine.protocol.RemoteGroup;
+import io.spillway.cluster.directory.engine.apply.HandoffFiles;
 import io.spillway.cluster.directory.engine.apply.RootFeed;
+import io.spillway.cluster.directory.engine.copy.CopySources;
+import io.spillway.cluster.directory.engine.protocol.LeaderCalls;
+import io.spillway.cluster.directory.engine.protocol.NodeCalls.Move;
+import io.spillway.cluster.directory.engine.protocol.RemoteGroup;
+import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
+import io.spillway.cluster.directory.engine.storage.Staging;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.link.RefusedCall;
 

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine.placement;
 
-import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -8,14 +7,15 @@ import java.util.Optional;
 
 import io.spillway.cluster.directory.Directory;
 import io.spillway.cluster.directory.command.RemoteCalls;
-import io.spillway.cluster.directory.engine.member.GroupMember;
 import io.spillway.cluster.directory.engine.copy.CopySources;
 import io.spillway.cluster.directory.engine.copy.DirectoryCopy;
+import io.spillway.cluster.directory.engine.hosting.RootView;
+import io.spillway.cluster.directory.engine.member.GroupMember;
 import io.spillway.cluster.directory.engine.offline.DirectoryMigration;
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
+import io.spillway.cluster.directory.engine.protocol.LeaderCalls;
 import io.spillway.cluster.directory.engine.protocol.OtherMembers;
 import io.spillway.cluster.directory.engine.storage.GroupFolders;
-import io.spillway.cluster.directory.engine.protocol.LeaderCalls;
-import io.spillway.cluster.directory.engine.hosting.RootView;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.directory.topology.GroupMap.Node;
 import io.spillway.cluster.link.NodeAddress;
@@ -30,7 +30,8 @@ public final class NodeAdmission {
             throws IOException {
         try (OtherMembers others = new OtherMembers(joining)) {
             LeaderCalls leader = RemoteCalls.createProxy(LeaderCalls.class, request -> {
-                try (NodeClient.StreamedResponse answer = others.askLeader(nodes, DirectoryProtocol.LEADER_PATH, request,
+                try (NodeClient.StreamedResponse answer = others.askLeader(nodes, DirectoryProtocol.LEADER_PATH,
+                        request,
                         Directory.PROPOSAL_TIMEOUT)) {
                     return answer.body().readAllBytes();
                 }

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine.protocol;
 
-import io.spillway.cluster.directory.engine.apply.RootFeed;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.directory.container.setting.ContainerSettings;
+import io.spillway.cluster.directory.engine.apply.RootFeed;
 import io.spillway.cluster.directory.topology.GroupMap.Node;
 import io.spillway.cluster.directory.topology.GroupMap.Replica;
 

@@ -66,7 +66,8 @@ public final class OtherMembers implements AutoCloseable {
 
     public NodeCalls nodeCallsTo(String address, Duration timeout) {
         return RemoteCalls.createProxy(NodeCalls.class,
-                request -> client(NodeAddress.parse(address)).call("POST", DirectoryProtocol.NODE_PATH, request, timeout));
+                request -> client(NodeAddress.parse(address)).call("POST", DirectoryProtocol.NODE_PATH, request,
+                        timeout));
     }
 
     public GroupMember self() {

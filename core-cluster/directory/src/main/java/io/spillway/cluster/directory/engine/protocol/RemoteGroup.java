@@ -54,7 +54,8 @@ public final class RemoteGroup {
     }
 
     public LeaderCalls leaderCalls(Duration timeout) {
-        return RemoteCalls.createProxy(LeaderCalls.class, request -> call(DirectoryProtocol.LEADER_PATH, request, timeout));
+        return RemoteCalls.createProxy(LeaderCalls.class,
+                request -> call(DirectoryProtocol.LEADER_PATH, request, timeout));
     }
 
     /** Returns the client with which this node calls the group's members. */

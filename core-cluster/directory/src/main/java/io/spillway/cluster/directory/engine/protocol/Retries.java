@@ -1,7 +1,8 @@
 package io.spillway.cluster.directory.engine.protocol;
 
-import io.spillway.cluster.api.schedule.Waits;
 import java.time.Duration;
+
+import io.spillway.cluster.api.schedule.Waits;
 
 /** Paces the requests that are retried through an election or a bucket move. */
 public final class Retries {

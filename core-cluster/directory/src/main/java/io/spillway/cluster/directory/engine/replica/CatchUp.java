@@ -1,10 +1,5 @@
 package io.spillway.cluster.directory.engine.replica;
 
-import io.spillway.cluster.directory.engine.copy.CopySources;
-import io.spillway.cluster.directory.engine.copy.DirectoryCopy;
-import io.spillway.cluster.directory.engine.protocol.OtherMembers;
-import io.spillway.cluster.directory.engine.storage.Staging;
-import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,7 +13,12 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Waits;
+import io.spillway.cluster.directory.engine.copy.CopySources;
+import io.spillway.cluster.directory.engine.copy.DirectoryCopy;
 import io.spillway.cluster.directory.engine.member.GroupMember;
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
+import io.spillway.cluster.directory.engine.protocol.OtherMembers;
+import io.spillway.cluster.directory.engine.storage.Staging;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.link.NodeAddress;

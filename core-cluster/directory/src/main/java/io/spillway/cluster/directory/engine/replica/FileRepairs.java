@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine.replica;
 
-import io.spillway.cluster.directory.engine.protocol.OtherMembers;
-import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -18,8 +16,10 @@ import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.FileCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.container.ContainerFiles;
-import io.spillway.cluster.directory.engine.member.GroupMember;
 import io.spillway.cluster.directory.engine.apply.GroupApplier;
+import io.spillway.cluster.directory.engine.member.GroupMember;
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
+import io.spillway.cluster.directory.engine.protocol.OtherMembers;
 import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.link.NodeAddress;
 import org.slf4j.Logger;

@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine.replica;
 
-import io.spillway.cluster.directory.engine.copy.CopySources;
-import io.spillway.cluster.directory.engine.storage.Staging;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,9 +12,11 @@ import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.ContainerFile;
-import io.spillway.cluster.directory.engine.member.GroupMember;
 import io.spillway.cluster.directory.engine.apply.Flusher;
 import io.spillway.cluster.directory.engine.apply.GroupApplier;
+import io.spillway.cluster.directory.engine.copy.CopySources;
+import io.spillway.cluster.directory.engine.member.GroupMember;
+import io.spillway.cluster.directory.engine.storage.Staging;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.sqlite.Database;
 /**

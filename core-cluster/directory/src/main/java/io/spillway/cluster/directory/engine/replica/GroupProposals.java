@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine.replica;
 
-import io.spillway.cluster.directory.engine.protocol.Retries;
-import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -23,6 +21,8 @@ import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.UnfinishedBuckets;
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
+import io.spillway.cluster.directory.engine.protocol.Retries;
 import io.spillway.cluster.directory.raft.ProposalOutcomeUnknown;
 import io.spillway.cluster.directory.raft.ProposalRefused;
 

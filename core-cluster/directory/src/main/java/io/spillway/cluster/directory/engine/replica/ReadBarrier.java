@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine.replica;
 
-import io.spillway.cluster.directory.engine.apply.GroupApplier;
-import io.spillway.cluster.directory.engine.protocol.ReadIndex;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -9,6 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
+import io.spillway.cluster.directory.engine.apply.GroupApplier;
+import io.spillway.cluster.directory.engine.protocol.ReadIndex;
 import io.spillway.cluster.directory.raft.CoalescedRead;
 import io.spillway.cluster.directory.raft.ProposalOutcomeUnknown;
 import io.spillway.cluster.directory.raft.ReplicatedLog;

@@ -1,10 +1,5 @@
 package io.spillway.cluster.directory.engine.routing;
 
-import io.spillway.cluster.directory.engine.protocol.RemoteGroup;
-import io.spillway.cluster.directory.engine.hosting.RootView;
-import io.spillway.cluster.directory.engine.storage.Staging;
-import io.spillway.cluster.directory.engine.protocol.Retries;
-import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -35,12 +30,17 @@ import io.spillway.cluster.directory.command.RemoteCalls;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.container.setting.ContainerSettings;
-import io.spillway.cluster.directory.engine.member.DirectorySettings;
-import io.spillway.cluster.directory.engine.copy.CopySources;
-import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
 import io.spillway.cluster.directory.engine.apply.GroupTime;
+import io.spillway.cluster.directory.engine.copy.CopySources;
 import io.spillway.cluster.directory.engine.hosting.HostedGroups;
+import io.spillway.cluster.directory.engine.hosting.RootView;
+import io.spillway.cluster.directory.engine.member.DirectorySettings;
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
+import io.spillway.cluster.directory.engine.protocol.RemoteGroup;
+import io.spillway.cluster.directory.engine.protocol.Retries;
+import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
 import io.spillway.cluster.directory.engine.replica.ReadBarrier;
+import io.spillway.cluster.directory.engine.storage.Staging;
 import io.spillway.cluster.directory.group.WorkQueries;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -255,7 +255,8 @@ public final class DirectoryRouter {
             try {
                 RemoteGroup remote = root.remoteGroup(group);
                 ContainerSettings _ = remoteSettings.fetch(group, bucket);
-                new CopySources(remote.client(), remote.addresses(), () -> true).fetch(bucket.value(), remote.leaderCalls().applied(),
+                new CopySources(remote.client(), remote.addresses(), () -> true).fetch(bucket.value(),
+                        remote.leaderCalls().applied(),
                         OptionalLong.empty(),
                         snapshot);
                 try (ContainerFile file = ContainerFile.open(snapshot, bucket)) {

@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine.routing;
 
-import io.spillway.cluster.directory.engine.protocol.RemoteGroup;
-import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.UncheckedIOException;
 import java.util.Comparator;
 import java.util.List;
@@ -12,6 +10,8 @@ import java.util.stream.Gatherers;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.directory.command.RemoteCalls;
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
+import io.spillway.cluster.directory.engine.protocol.RemoteGroup;
 import io.spillway.cluster.directory.group.WorkQueries;
 import io.spillway.cluster.directory.topology.BucketHome;
 import io.spillway.cluster.directory.topology.GroupMap;
@@ -88,10 +88,12 @@ public final class MergedWork implements WorkQueries {
 
     private <T> Optional<T> queryGroup(int group, Function<WorkQueries, T> query) {
         try {
-            return Optional.of(query.apply(router.hosted().localReplica(group).<WorkQueries>map(local -> local.files().index())
-                    .orElseGet(() -> RemoteCalls.createProxy(WorkQueries.class,
-                            request -> router.root().remoteGroup(group).call(DirectoryProtocol.WORK_PATH, request,
-                                    RemoteGroup.TIMEOUT)))));
+            return Optional
+                    .of(query.apply(router.hosted().localReplica(group).<WorkQueries>map(local -> local.files().index())
+                            .orElseGet(() -> RemoteCalls.createProxy(WorkQueries.class,
+                                    request -> router.root().remoteGroup(group).call(DirectoryProtocol.WORK_PATH,
+                                            request,
+                                            RemoteGroup.TIMEOUT)))));
         } catch (UncheckedIOException _) {
             return Optional.empty();
         }

@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.engine.routing;
 
-import io.spillway.cluster.directory.engine.protocol.LeaderCalls;
-import io.spillway.cluster.directory.engine.hosting.RootView;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -10,6 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.directory.container.setting.ContainerSettings;
+import io.spillway.cluster.directory.engine.hosting.RootView;
+import io.spillway.cluster.directory.engine.protocol.LeaderCalls;
 
 /**
  * The settings of buckets whose leader is another node. Each request checks them once, and they travel only when they

@@ -1,10 +1,5 @@
 package io.spillway.cluster.directory.engine.routing;
 
-import io.spillway.cluster.directory.engine.hosting.HostedGroups;
-import io.spillway.cluster.directory.engine.protocol.RemoteGroup;
-import io.spillway.cluster.directory.engine.hosting.RootView;
-import io.spillway.cluster.directory.engine.protocol.Retries;
-import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -17,6 +12,11 @@ import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.command.CommandCodec;
+import io.spillway.cluster.directory.engine.hosting.HostedGroups;
+import io.spillway.cluster.directory.engine.hosting.RootView;
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
+import io.spillway.cluster.directory.engine.protocol.RemoteGroup;
+import io.spillway.cluster.directory.engine.protocol.Retries;
 import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
 import io.spillway.cluster.directory.topology.BucketHome;
 import io.spillway.cluster.directory.topology.GroupMap;

@@ -1,9 +1,5 @@
 package io.spillway.cluster.directory.engine.server;
 
-import io.spillway.cluster.directory.engine.copy.DiscardedLog;
-import io.spillway.cluster.directory.engine.replica.FileRepairs;
-import io.spillway.cluster.directory.engine.copy.FileTransfer;
-import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -19,10 +15,14 @@ import io.spillway.cluster.api.state.LogPosition;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.ContainerFile;
-import io.spillway.cluster.directory.engine.placement.ContainerCreation;
+import io.spillway.cluster.directory.engine.copy.DiscardedLog;
+import io.spillway.cluster.directory.engine.copy.FileTransfer;
 import io.spillway.cluster.directory.engine.member.GroupMember;
+import io.spillway.cluster.directory.engine.placement.ContainerCreation;
 import io.spillway.cluster.directory.engine.placement.Groups;
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
+import io.spillway.cluster.directory.engine.replica.FileRepairs;
 import io.spillway.cluster.directory.engine.storage.GroupFiles;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.topology.GroupMap;
@@ -110,8 +110,9 @@ final class DirectoryService implements NodeCall.Service {
                 call.respond(200, CommandCodec.encode(containers.begin(readOperation(call).command())));
 
             case DirectoryProtocol.JOIN_PATH -> join(call);
-            case DirectoryProtocol.MEMBER_PATH -> call.respond(200, Boolean.toString(groups.isListed(leaseHolderOf(call)))
-                    .getBytes(StandardCharsets.US_ASCII));
+            case DirectoryProtocol.MEMBER_PATH ->
+                call.respond(200, Boolean.toString(groups.isListed(leaseHolderOf(call)))
+                        .getBytes(StandardCharsets.US_ASCII));
             default -> throw new RefusedCall(RefusedCall.NOT_FOUND, "the directory has no " + call.path());
         }
     }

@@ -1,11 +1,5 @@
 package io.spillway.cluster.directory.engine.server;
 
-import io.spillway.cluster.directory.topology.GroupSurvey;
-import io.spillway.cluster.directory.engine.protocol.LeaderCalls;
-import io.spillway.cluster.directory.engine.hosting.RootView;
-import io.spillway.cluster.directory.engine.apply.RootFeed;
-import io.spillway.cluster.directory.engine.protocol.NodeCalls;
-import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -25,17 +19,23 @@ import io.spillway.cluster.directory.command.RemoteCalls;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.container.ContainerReads;
-import io.spillway.cluster.directory.engine.placement.ContainerCreation;
+import io.spillway.cluster.directory.engine.apply.RootFeed;
+import io.spillway.cluster.directory.engine.hosting.HostedGroups;
+import io.spillway.cluster.directory.engine.hosting.RootView;
 import io.spillway.cluster.directory.engine.member.GroupMember;
+import io.spillway.cluster.directory.engine.placement.ContainerCreation;
 import io.spillway.cluster.directory.engine.placement.Groups;
 import io.spillway.cluster.directory.engine.placement.IncomingBucket;
+import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
+import io.spillway.cluster.directory.engine.protocol.LeaderCalls;
+import io.spillway.cluster.directory.engine.protocol.NodeCalls;
 import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
-import io.spillway.cluster.directory.engine.hosting.HostedGroups;
 import io.spillway.cluster.directory.group.WorkQueries;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.directory.topology.GroupMap.Node;
 import io.spillway.cluster.directory.topology.GroupMap.Replica;
+import io.spillway.cluster.directory.topology.GroupSurvey;
 import io.spillway.cluster.link.NodeCall;
 import io.spillway.cluster.link.RefusedCall;
 import org.jspecify.annotations.Nullable;
@@ -73,8 +73,10 @@ public final class GroupService implements NodeCall.Service, NodeCalls {
         int id = call.parameter("group").map(Integer::parseInt).orElse(GroupMap.ROOT_GROUP);
         try {
             switch (call.path()) {
-                case DirectoryProtocol.NODE_PATH -> answer(call, request -> RemoteCalls.serve(NodeCalls.class, this, request));
-                case DirectoryProtocol.LEADER_PATH, DirectoryProtocol.WORK_PATH, DirectoryProtocol.READ_PATH, DirectoryProtocol.SCAN_PATH ->
+                case DirectoryProtocol.NODE_PATH ->
+                    answer(call, request -> RemoteCalls.serve(NodeCalls.class, this, request));
+                case DirectoryProtocol.LEADER_PATH, DirectoryProtocol.WORK_PATH, DirectoryProtocol.READ_PATH,
+                        DirectoryProtocol.SCAN_PATH ->
                     answer(call, request -> serveAsLeader(call, request, requireReplica(id)));
                 default -> new DirectoryService(requireReplica(id), containers, groups).serve(call);
             }
@@ -108,10 +110,13 @@ public final class GroupService implements NodeCall.Service, NodeCalls {
         group.confirmLeadership();
         Function<ContainerReads, byte[]> query = reads -> RemoteCalls.serve(ContainerReads.class, reads, request);
         return switch (call.path()) {
-            case DirectoryProtocol.LEADER_PATH -> RemoteCalls.serve(LeaderCalls.class, new Leader(group, groups), request);
+            case DirectoryProtocol.LEADER_PATH ->
+                RemoteCalls.serve(LeaderCalls.class, new Leader(group, groups), request);
             case DirectoryProtocol.WORK_PATH -> RemoteCalls.serve(WorkQueries.class, group.files().index(), request);
             default -> withBucketFile(group, new ContainerRef(call.parameter("ref").orElse("")),
-                    file -> call.path().equals(DirectoryProtocol.SCAN_PATH) ? file.readOnNewConnection(query) : file.read(query));
+                    file -> call.path().equals(DirectoryProtocol.SCAN_PATH)
+                            ? file.readOnNewConnection(query)
+                            : file.read(query));
         };
     }
 
@@ -121,7 +126,9 @@ public final class GroupService implements NodeCall.Service, NodeCalls {
             return group.useIfServed(bucket, query);
         } catch (ObjectStoreException e) {
             throw new RefusedCall(
-                    e instanceof ObjectStoreException.Damaged ? DirectoryProtocol.DAMAGED_STATUS : RefusedCall.INTERNAL_ERROR,
+                    e instanceof ObjectStoreException.Damaged
+                            ? DirectoryProtocol.DAMAGED_STATUS
+                            : RefusedCall.INTERNAL_ERROR,
                     String.valueOf(e.getMessage()));
         }
     }

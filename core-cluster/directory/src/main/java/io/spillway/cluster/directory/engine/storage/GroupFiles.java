@@ -1,10 +1,10 @@
 package io.spillway.cluster.directory.engine.storage;
 
-import java.util.function.BooleanSupplier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.function.BooleanSupplier;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.directory.container.ContainerFiles;

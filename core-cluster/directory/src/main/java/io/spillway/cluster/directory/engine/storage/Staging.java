@@ -1,15 +1,16 @@
 package io.spillway.cluster.directory.engine.storage;
 
-import io.spillway.cluster.api.file.FileTrees;
-import io.spillway.cluster.api.state.LogPosition;
-import io.spillway.cluster.directory.raft.ReplicatedLog;
-import io.spillway.cluster.directory.sqlite.Database;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.UUID;
 import java.util.stream.Stream;
+
+import io.spillway.cluster.api.file.FileTrees;
+import io.spillway.cluster.api.state.LogPosition;
+import io.spillway.cluster.directory.raft.ReplicatedLog;
+import io.spillway.cluster.directory.sqlite.Database;
 
 /**
  * The folders in which files wait before they replace a replica's own: the staging folder beside the replica for a whole

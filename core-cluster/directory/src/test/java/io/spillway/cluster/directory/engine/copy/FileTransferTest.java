@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine.copy;
 
-import io.spillway.cluster.directory.engine.storage.Staging;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -11,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
+import io.spillway.cluster.directory.engine.storage.Staging;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
