@@ -18,6 +18,9 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.spillway</groupId><artifactId>raft-log</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>container-file</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>tiering-packs</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>chunks</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cli</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>data-directory</artifactId></dependency>
@@ -37,7 +40,6 @@
     <dependency><groupId>io.spillway</groupId><artifactId>functions</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>tiering-service</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster</artifactId></dependency>
-    <dependency><groupId>io.spillway</groupId><artifactId>format1-migration</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>s3-gateway</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>swift-gateway</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>transfer</artifactId></dependency>
@@ -53,7 +55,6 @@
     <!-- Provided, so that it stays out of the folder that the appliance starts from: see gather-ec2 below. -->
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-ec2</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-    <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
     <!-- The training of the startup cache is a client of the S3 door like any other. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId>
@@ -91,8 +92,8 @@
     <dependency><groupId>io.micronaut.serde</groupId><artifactId>micronaut-serde-jackson</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
-    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
-    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-core</artifactId></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>identity</artifactId></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5-api</artifactId><scope>test</scope></dependency>

@@ -13,6 +13,7 @@
     <tests.wait>true</tests.wait>
   </properties>
   <dependencies>
+    <dependency><groupId>io.spillway</groupId><artifactId>container-file</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>chunks</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>directory</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>keys</artifactId><scope>test</scope></dependency>

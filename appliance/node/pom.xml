@@ -11,30 +11,24 @@
   <artifactId>node</artifactId>
   <name>Spillway: node</name>
   <dependencies>
+    <dependency><groupId>io.spillway</groupId><artifactId>container-file</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>tiering-packs</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>chunks</artifactId></dependency>
-    <dependency><groupId>io.spillway</groupId><artifactId>cli</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>data-directory</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>directory</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>keys</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>link</artifactId></dependency>
-    <dependency><groupId>io.spillway</groupId><artifactId>statistics</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>line</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>admin-api</artifactId></dependency>
-    <dependency><groupId>io.spillway</groupId><artifactId>dashboard</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>replication</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>membership</artifactId></dependency>
-    <dependency><groupId>io.spillway</groupId><artifactId>notifications</artifactId></dependency>
-    <dependency><groupId>io.spillway</groupId><artifactId>functions</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>tiering-service</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>format1-migration</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>s3-gateway</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>swift-gateway</artifactId></dependency>
-    <dependency><groupId>io.spillway</groupId><artifactId>transfer</artifactId></dependency>
-    <dependency><groupId>io.spillway</groupId><artifactId>shares</artifactId></dependency>
-    <dependency><groupId>io.spillway</groupId><artifactId>mount</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>policies</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>tiering-engine</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-api</artifactId></dependency>
@@ -42,11 +36,8 @@
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-s3</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-b2</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-azure</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId></dependency>
-    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-core</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>identity</artifactId></dependency>

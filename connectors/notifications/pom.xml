@@ -10,6 +10,7 @@
   <artifactId>notifications</artifactId>
   <name>Spillway: notifications</name>
   <dependencies>
+    <dependency><groupId>io.spillway</groupId><artifactId>container-file</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>directory</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>keys</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>line</artifactId></dependency>

@@ -10,6 +10,8 @@
   <artifactId>format1-migration</artifactId>
   <name>Spillway: migration from format 1</name>
   <dependencies>
+    <dependency><groupId>io.spillway</groupId><artifactId>raft-log</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>container-file</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>directory</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>

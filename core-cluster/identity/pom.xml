@@ -10,7 +10,8 @@
   <artifactId>identity</artifactId>
   <name>Spillway: identity</name>
   <dependencies>
-    <dependency><groupId>io.spillway</groupId><artifactId>directory</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>container-file</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>directory</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>keys</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster</artifactId></dependency>

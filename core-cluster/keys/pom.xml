@@ -10,9 +10,9 @@
   <artifactId>keys</artifactId>
   <name>Spillway: keys</name>
   <dependencies>
+    <dependency><groupId>io.spillway</groupId><artifactId>container-file</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>data-directory</artifactId></dependency>
-    <dependency><groupId>io.spillway</groupId><artifactId>directory</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
   </dependencies>

@@ -10,6 +10,8 @@
   <artifactId>membership</artifactId>
   <name>Spillway: cluster membership</name>
   <dependencies>
+    <dependency><groupId>io.spillway</groupId><artifactId>raft-log</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>container-file</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>chunks</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>data-directory</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>directory</artifactId></dependency>

@@ -14,7 +14,7 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId></dependency>
-    <dependency><groupId>io.spillway</groupId><artifactId>link</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>link</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-common</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId></dependency>

@@ -11,6 +11,8 @@
   <artifactId>bench</artifactId>
   <name>Spillway: load generator</name>
   <dependencies>
+    <dependency><groupId>io.spillway</groupId><artifactId>container-file</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>tiering-packs</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>chunks</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>directory</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-api</artifactId></dependency>

@@ -14,6 +14,9 @@
     <tests.wait>true</tests.wait>
   </properties>
   <dependencies>
+    <dependency><groupId>io.spillway</groupId><artifactId>raft-log</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>container-file</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>tiering-packs</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>chunks</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>data-directory</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>directory</artifactId></dependency>

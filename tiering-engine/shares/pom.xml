@@ -11,6 +11,8 @@
   <artifactId>shares</artifactId>
   <name>Spillway: file shares</name>
   <dependencies>
+    <dependency><groupId>io.spillway</groupId><artifactId>container-file</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>tiering-packs</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>directory</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>line</artifactId></dependency>
