@@ -3,8 +3,6 @@ package io.spillway.cloud.b2;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -12,6 +10,7 @@ import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cloud.api.CloudRemover.Removal;
 import io.spillway.cloud.api.Generation;
+import io.spillway.line.Parallel;
 import org.jspecify.annotations.Nullable;
 
 /** Deletes versions by file ID. B2 deletes one per request, free of charge, so requests run concurrently. */
@@ -34,16 +33,11 @@ final class B2Removals {
         if (refs.size() == 1) {
             return List.of(batch.delete(refs.getFirst()));
         }
-        List<Future<Removal>> running = new ArrayList<>();
-        try (ExecutorService threads = Executors.newFixedThreadPool(Math.min(THREADS, refs.size()),
-                Thread.ofVirtual().name("b2-delete-", 0).factory())) {
-            for (ExactRef ref : refs) {
-                running.add(threads.submit(() -> batch.delete(ref)));
-            }
-        }
+        List<Future<Removal>> outcomes = Parallel.runAll(refs, THREADS,
+                Thread.ofVirtual().name("b2-delete-", 0).factory(), batch::delete);
         List<Removal> removals = new ArrayList<>();
         for (int i = 0; i < refs.size(); i++) {
-            removals.add(resultOf(refs.get(i), running.get(i)));
+            removals.add(resultOf(refs.get(i), outcomes.get(i)));
         }
         return List.copyOf(removals);
     }

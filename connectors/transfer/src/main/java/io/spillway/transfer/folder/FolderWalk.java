@@ -11,15 +11,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.line.Parallel;
 import io.spillway.transfer.Excludes;
 import io.spillway.transfer.Finding.Kind;
 import io.spillway.transfer.ShareNames;
@@ -125,19 +124,12 @@ public final class FolderWalk {
     private void examineWindow() {
         List<Visit> window = takeWindow();
         List<Visit> unknown = window.stream().filter(visit -> !visit.examined && !visit.postponed).toList();
-        AtomicInteger next = new AtomicInteger();
         AtomicInteger namesLeft = new AtomicInteger(Math.min(NAMES_AHEAD, nameBytes));
-        Runnable worker = () -> {
-            while (namesLeft.get() > 0) {
-                int index = next.getAndIncrement();
-                if (index >= unknown.size()) {
-                    return;
-                }
-                unknown.get(index).examineAhead(() -> namesLeft.decrementAndGet() >= 0);
+        Parallel.runUntilFailure(unknown, THREADS, POOL, RuntimeException.class, visit -> {
+            if (namesLeft.get() > 0) {
+                visit.examineAhead(() -> namesLeft.decrementAndGet() >= 0);
             }
-        };
-        CompletableFuture.allOf(Stream.generate(() -> CompletableFuture.runAsync(worker, POOL))
-                .limit(Math.min(THREADS, unknown.size())).toArray(CompletableFuture<?>[]::new)).join();
+        });
         window.reversed().forEach(this::putBack);
     }
 

@@ -3,16 +3,12 @@ package io.spillway.tier.evacuate;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 import io.spillway.cloud.api.CloudException;
@@ -26,6 +22,7 @@ import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
+import io.spillway.line.Parallel;
 import io.spillway.line.meter.TransferId;
 import io.spillway.line.meter.TransferMeters;
 import io.spillway.line.meter.Work;
@@ -148,12 +145,8 @@ public final class MirrorEvacuator {
     private boolean move(ContainerEntry container, List<Held> copies, String source, String destination,
             Set<CloudKey> used,
             Cause cause) throws InterruptedException {
-        boolean any = false;
-        try (ExecutorService threads = Executors.newFixedThreadPool(MAX_CONCURRENT_MOVES,
-                Thread.ofPlatform().daemon().name("tiering-copy-", 0).factory())) {
-            List<Future<Boolean>> moves = new ArrayList<>();
-            for (Held copy : copies) {
-                moves.add(threads.submit(() -> {
+        List<Future<Boolean>> moves = Parallel.runAll(copies, MAX_CONCURRENT_MOVES,
+                Thread.ofPlatform().daemon().name("tiering-copy-", 0).factory(), copy -> {
                     Optional<PairRoute> route = targets.movePause(destination).isEmpty()
                             ? findRoute(copy.object().target(), source, destination).filter(found -> !policies
                                     .dropsOffSiteCopy(container, found.from().name(), found.to().name()))
@@ -165,18 +158,17 @@ public final class MirrorEvacuator {
                         Work.recordCompleted(0, moved ? copy.object().length() : 0);
                         return moved;
                     }
-                }));
-            }
-            for (Future<Boolean> move : moves) {
-                try {
-                    any |= move.get();
-                } catch (ExecutionException e) {
-                    LOG.warn("could not move a mirror out of target {}; will retry: {}", source,
-                            String.valueOf(e.getCause()));
-                } catch (InterruptedException e) {
-                    threads.shutdownNow();
-                    throw e;
-                }
+                });
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        boolean any = false;
+        for (Future<Boolean> move : moves) {
+            if (move.state() == Future.State.SUCCESS) {
+                any |= move.resultNow();
+            } else {
+                LOG.warn("could not move a mirror out of target {}; will retry: {}", source,
+                        String.valueOf(move.exceptionNow()));
             }
         }
         return any;

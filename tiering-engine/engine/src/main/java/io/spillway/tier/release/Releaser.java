@@ -7,8 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 import io.spillway.cloud.api.CloudException;
@@ -24,6 +22,7 @@ import io.spillway.cluster.api.transition.TransitionState.Committed;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.api.transition.Transitions.Advance;
 import io.spillway.line.Lane;
+import io.spillway.line.Parallel;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.journal.IntentJournal;
@@ -107,37 +106,29 @@ public final class Releaser {
     /** Releases packs concurrently, because each waits for the target and the log. */
     private ReleaseCount releaseConcurrently(Target target, BackedUpTarget ready, List<Intent> due,
             Runnable heartbeat) {
-        ReleaseCount count = ReleaseCount.NONE;
         boolean isCloud = target.members().stream().allMatch(member -> member.store().line().isPresent());
-        try (var threads = Executors.newFixedThreadPool(isCloud
-                ? Math.max(MAX_CONCURRENT_FOLDER_RELEASES,
-                        Lane.MAX_STREAMS)
-                : MAX_CONCURRENT_FOLDER_RELEASES,
-                Thread.ofPlatform().daemon().name("release-", 0).factory())) {
-            List<Future<ReleaseCount>> outcomes = groupByPack(due).values().stream()
-                    .map(pack -> threads.submit(() -> {
-                        ReleaseCount released = pack.size() == 1
-                                ? releaseOne(target, ready, pack.getFirst())
-                                : releasePack(target, ready, pack);
-                        if (released.released() > 0) {
-                            heartbeat.run();
-                        }
-                        return released;
-                    }))
-                    .toList();
-            for (Future<ReleaseCount> outcome : outcomes) {
-                try {
-                    count = count.plus(outcome.get());
-                } catch (InterruptedException e) {
-                    // The engine is shutting down. The remaining releases run after the next start.
-                    threads.shutdownNow();
-                    Thread.currentThread().interrupt();
-                    return count.plus(new ReleaseCount(0, 0, due.size(), 0));
-                } catch (ExecutionException e) {
-                    LOG.error("a release to target {} failed because of an internal error", target.name(),
-                            e.getCause());
-                    count = count.plus(new ReleaseCount(0, 0, 1, 0));
-                }
+        int threads = Math.max(MAX_CONCURRENT_FOLDER_RELEASES, isCloud ? Lane.MAX_STREAMS : 0);
+        List<Future<ReleaseCount>> outcomes = Parallel.runAll(groupByPack(due).values(), threads,
+                Thread.ofPlatform().daemon().name("release-", 0).factory(), pack -> {
+                    ReleaseCount released = pack.size() == 1
+                            ? releaseOne(target, ready, pack.getFirst())
+                            : releasePack(target, ready, pack);
+                    if (released.released() > 0) {
+                        heartbeat.run();
+                    }
+                    return released;
+                });
+        ReleaseCount count = ReleaseCount.NONE;
+        for (Future<ReleaseCount> outcome : outcomes) {
+            if (outcome.state() == Future.State.SUCCESS) {
+                count = count.plus(outcome.resultNow());
+            } else if (Thread.currentThread().isInterrupted()) {
+                // The engine is shutting down. The remaining releases run after the next start.
+                return count.plus(new ReleaseCount(0, 0, due.size(), 0));
+            } else {
+                LOG.error("a release to target {} failed because of an internal error", target.name(),
+                        outcome.exceptionNow());
+                count = count.plus(new ReleaseCount(0, 0, 1, 0));
             }
         }
         return count;

@@ -12,6 +12,7 @@ import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Batches;
+import io.spillway.line.Parallel;
 import io.spillway.line.pace.Throttle;
 import io.spillway.share.server.ShareFolder;
 import io.spillway.share.server.ShareFolder.OpenFile;
@@ -106,7 +107,7 @@ record ContentCheck(ContainerName bucket, ShareFolder tree, BatchReads reads, Th
     }
 
     /** Each thread holds one batch, so a job holds up to 32 MiB. */
-    private void forEachBatch(List<CheckedFile> files, Workers.Task<List<CheckedFile>, ObjectStoreException> check)
+    private void forEachBatch(List<CheckedFile> files, Parallel.Task<List<CheckedFile>, ObjectStoreException> check)
             throws ObjectStoreException {
         Workers.forEach(Batches.byWeight(files,
                 file -> Math.clamp(file.status().size(), MIN_WEIGHT, ItemBatch.MAX_BYTES), ItemBatch.MAX_BYTES),

@@ -1,15 +1,12 @@
 package io.spillway.share.free;
 
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
+import io.spillway.line.Parallel;
 import io.spillway.share.server.Share;
 
 /**
@@ -22,10 +19,6 @@ final class Workers {
     /** These are platform threads, because a hung share would block the carriers of virtual ones. */
     private static final Executor POOL = Executors
             .newCachedThreadPool(Thread.ofPlatform().daemon().name("free-source-", 0).factory());
-
-    interface Task<T, E extends Exception> {
-        void apply(T item) throws E;
-    }
 
     private Workers() {}
 
@@ -45,28 +38,8 @@ final class Workers {
     }
 
     /** Starts the items in order, and none after the first failure, which it throws. */
-    static <T, E extends Exception> void forEach(List<T> items, Class<E> failureType, Task<T, E> task) throws E {
-        var next = new AtomicInteger();
-        var failures = new ConcurrentLinkedQueue<Exception>();
-        Runnable worker = () -> {
-            try {
-                for (int i = next.getAndIncrement(); i < items.size(); i = next.getAndIncrement()) {
-                    task.apply(items.get(i));
-                }
-            } catch (Exception e) {
-                failures.add(e);
-            } finally {
-                next.set(items.size());
-            }
-        };
-        CompletableFuture.allOf(Stream.generate(() -> CompletableFuture.runAsync(worker, POOL))
-                .limit(Math.min(THREADS, items.size())).toArray(CompletableFuture<?>[]::new)).join();
-        Exception first = failures.peek();
-        if (first instanceof RuntimeException unchecked) {
-            throw unchecked;
-        }
-        if (first != null) {
-            throw failureType.cast(first);
-        }
+    static <T, E extends Exception> void forEach(List<T> items, Class<E> failureType, Parallel.Task<T, E> task)
+            throws E {
+        Parallel.runUntilFailure(items, THREADS, POOL, failureType, task);
     }
 }
