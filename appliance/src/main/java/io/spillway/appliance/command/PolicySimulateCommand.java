@@ -1,6 +1,7 @@
 package io.spillway.appliance.command;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 
 import io.spillway.admin.AdminClient;
@@ -9,6 +10,7 @@ import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cli.tiering.BillReport;
 import io.spillway.cli.tiering.PolicyCommand.PolicyFile;
+import io.spillway.dashboard.policy.BillPage;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -41,11 +43,18 @@ final class PolicySimulateCommand extends ConsoleCommand implements Callable<Int
         BillAnswer bill = options.estimate(policy, err());
         BillReport report = new BillReport(bill);
         if (html) {
-            out().print(report.html());
+            out().print(toPage(report).render());
             out().flush();
         } else {
             answer.print(AdminClient.write(bill), report::text);
         }
         return answer.concludeQuietly(bill.verdict());
+    }
+
+    private static BillPage toPage(BillReport report) {
+        List<BillPage.Figure> figures = report.figures().stream()
+                .map(figure -> new BillPage.Figure(figure.sentence(), figure.caveats())).toList();
+        return new BillPage(report.bill(), figures, report.ruleRows(), report.comparisonCaption(), report.offerRows(),
+                report.monthStarts(), report.formatPriceSources());
     }
 }

@@ -21,7 +21,7 @@ import io.spillway.cluster.api.text.Plural;
 import io.spillway.policy.price.Money;
 import org.jspecify.annotations.Nullable;
 
-/** Formats a cost estimate as terminal text or as a self-contained HTML page. */
+/** Formats a cost estimate as terminal text, and supplies the same sentences and rows to its HTML page. */
 public record BillReport(BillAnswer bill) {
     private static final DateTimeFormatter MONTH = DateTimeFormatter.ofPattern("d MMM yyyy", Locale.ENGLISH)
             .withZone(ZoneOffset.UTC);
@@ -41,33 +41,26 @@ public record BillReport(BillAnswer bill) {
         }
         if (!bill.comparison().isEmpty()) {
             TextTable offers = new TextTable("TARGET", "PLACE", "ONCE", "FIRST YEAR", "READS");
-            bill.comparison().forEach(offer -> offers.add(row(offer).toArray()));
+            offerRows().forEach(row -> offers.add(row.toArray()));
             text.append(Paragraph.of(comparisonCaption())).append(offers).append('\n');
         }
         bill.warnings().forEach(warning -> text.append(Paragraph.of("- ", warning)));
         return text.append(bill.warnings().isEmpty() ? "" : "\n").append(Paragraph.of(formatPriceSources())).toString();
     }
 
-    private String comparisonCaption() {
+    public String comparisonCaption() {
         return "The same policy in each provider's cheapest classes, in " + bill.currency() + ", without upkeep ("
                 + bill.comparison().stream().map(BillAnswer.Offer::prices).distinct().sorted()
                         .collect(Collectors.joining("; "))
                 + "):";
     }
 
-    private static List<String> row(BillAnswer.Offer offer) {
-        return List.of(offer.target(), offer.place(), Money.of(offer.oneOff()).formatWithCents(),
-                Money.of(offer.firstYear()).formatWithCents(), offer.reads());
-    }
-
-    private String comparisonHtml() {
-        return bill.comparison().isEmpty()
-                ? ""
-                : "<h2>By provider</h2>\n<p>" + escapeHtml(comparisonCaption())
-                        + "</p>\n<table><tr><th>Target<th class=n>Place<th class=n>Once<th class=n>First"
-                        + " year<th>Reads</tr>\n"
-                        + bill.comparison().stream().map(offer -> cells(row(offer))).collect(Collectors.joining("\n"))
-                        + "</table>";
+    /** Returns a row for each compared place: target, place, once, first year and reads. */
+    public List<List<String>> offerRows() {
+        return bill.comparison().stream()
+                .map(offer -> List.of(offer.target(), offer.place(), Money.of(offer.oneOff()).formatWithCents(),
+                        Money.of(offer.firstYear()).formatWithCents(), offer.reads()))
+                .toList();
     }
 
     /** The rules and the upkeep, and their sum if there are several. */
@@ -77,7 +70,7 @@ public record BillReport(BillAnswer bill) {
     }
 
     /** One statement of the estimate, with its assumptions. */
-    record Figure(String sentence, List<String> caveats) {
+    public record Figure(String sentence, List<String> caveats) {
         static Figure finish(@Nullable Instant at, List<Caveat> all) {
             return new Figure(at == null ? "" : "What is due now will have moved by " + MONTH.format(at) + ".",
                     Caveat.about("finish", all));
@@ -91,12 +84,6 @@ public record BillReport(BillAnswer bill) {
         String text() {
             return (sentence.isEmpty() ? "" : Paragraph.of(sentence))
                     + caveats.stream().map(caveat -> Paragraph.of("  - ", caveat)).collect(Collectors.joining());
-        }
-
-        String html() {
-            return "<p>" + escapeHtml(sentence) + "</p>" + caveats.stream()
-                    .map(caveat -> "<li>" + escapeHtml(caveat) + "</li>").collect(Collectors.joining("", "<ul>",
-                            "</ul>"));
         }
     }
 
@@ -113,7 +100,7 @@ public record BillReport(BillAnswer bill) {
         return line.action() == null ? "" : line.action() + (line.place() == null ? "" : " (" + line.place() + ")");
     }
 
-    private List<Figure> figures() {
+    public List<Figure> figures() {
         Line total = bill.total();
         String some = total.objects() > bill.objects() ? " and those that are expected" : "";
         Volume moved = bill.moved();
@@ -184,7 +171,7 @@ public record BillReport(BillAnswer bill) {
                 + " " + bill.currency();
     }
 
-    private String formatPriceSources() {
+    public String formatPriceSources() {
         return bill.prices().isEmpty()
                 ? "No prices are known."
                 : "Prices: " + String.join("; ", bill.prices()) + ", in " + bill.currency() + ", without tax.";
@@ -202,67 +189,17 @@ public record BillReport(BillAnswer bill) {
         return line.complete() || amount != 0 ? money(line, amount) + " " + bill.currency() : "an unknown sum";
     }
 
-    public String html() {
-        double most = bill.total().months().stream().mapToDouble(Double::doubleValue).max().orElse(0);
-        String bars = IntStream.range(0, bill.total().months().size()).mapToObj(month -> {
-            double amount = bill.total().months().get(month);
-            return "<tr><th>%s</th><td class=n>%,.2f</td><td><i style=\"width:%.0f%%\"></i></td></tr>".formatted(MONTH
-                    .format(bill.from().atZone(ZoneOffset.UTC).plusMonths(month)), amount,
-                    most <= 0
-                            ? 0
-                            : 100 * Math.max(0, amount) / most);
-        }).collect(Collectors.joining("\n"));
-        String rules = lines().stream().map(line -> cells(List.of(name(line), "%,d".formatted(line.objects()),
-                new DataSize(line.bytes()).toString(), money(line, line.oneOff()), money(line, line.firstYear()), line
-                        .staying() == null ? "" : "%,.2f".formatted(sum(line.staying())),
-                formatBreakEven(line), formatAction(line))))
-                .collect(Collectors.joining("\n"));
-        String warnings = bill.warnings().stream().map(warning -> "<li>" + escapeHtml(warning) + "</li>")
-                .collect(Collectors
-                        .joining("\n"));
-        return """
-                <!doctype html>
-                <html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
-                <title>What this policy costs</title>
-                <style>
-                body { font: 15px/1.5 system-ui, sans-serif; color: #1b1f24; max-width: 960px; margin: 40px auto; \
-                padding: 0 16px }
-                h1 { font-size: 24px } h2 { font-size: 18px; margin-top: 40px }
-                table { border-collapse: collapse; width: 100%% } td, th { text-align: left; padding: 4px 16px 4px 0; \
-                border-bottom: 1px solid #d8dce1; font-weight: 400 }
-                th { color: #59636e } .n { text-align: right; font-variant-numeric: tabular-nums } i { display: block; \
-                height: 12px; background: #296fc6 }
-                </style>
-                <h1>What this policy costs</h1>
-                %s
-                <h2>By rule</h2>
-                <table><tr><th>Rule<th class=n>Objects<th class=n>Bytes<th class=n>Once<th class=n>First year<th \
-                class=n>Staying<th class=n>Pays<th>Action</tr>
-                %s
-                </table>
-                %s
-                <h2>By month, in %s</h2>
-                <table>
-                %s
-                </table>
-                %s
-                <p>%s</p>
-                </html>
-                """
-                .formatted(figures().stream().map(Figure::html).collect(Collectors.joining("\n")), rules,
-                        comparisonHtml(), escapeHtml(bill.currency()), bars, warnings.isEmpty()
-                                ? ""
-                                : "<h2>Warnings</h2>\n<ul>\n" + warnings + "\n</ul>",
-                        escapeHtml(formatPriceSources()));
+    /** Returns the page's row for each rule: name, objects, bytes, once, first year, staying, break-even and action. */
+    public List<List<String>> ruleRows() {
+        return lines().stream().map(line -> List.of(name(line), "%,d".formatted(line.objects()),
+                new DataSize(line.bytes()).toString(), money(line, line.oneOff()), money(line, line.firstYear()),
+                line.staying() == null ? "" : "%,.2f".formatted(sum(line.staying())), formatBreakEven(line),
+                formatAction(line))).toList();
     }
 
-    private static String cells(List<String> cells) {
-        return IntStream.range(0, cells.size()).mapToObj(cell -> (cell == 0 || cell == cells.size() - 1
-                ? "<td>"
-                : "<td class=n>") + escapeHtml(cells.get(cell))).collect(Collectors.joining("", "<tr>", "</tr>"));
-    }
-
-    private static String escapeHtml(String text) {
-        return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;").replace("\"", "&quot;");
+    /** Returns the date on which each month of the estimate begins. */
+    public List<String> monthStarts() {
+        return IntStream.range(0, bill.total().months().size())
+                .mapToObj(month -> MONTH.format(bill.from().atZone(ZoneOffset.UTC).plusMonths(month))).toList();
     }
 }
