@@ -65,7 +65,7 @@ final class BillOptions {
                     + " or its manifest.json, or the output of aws s3 ls, list-objects-v2, rclone, mc or find.")
     private Optional<Path> inventory = Optional.empty();
 
-    @Option(names = "--encoding", paramLabel = "NAME",
+    @Option(names = "--encoding", paramLabel = "NAME", converter = EncodingConverter.class,
             description = "The inventory's encoding, if it is not UTF-8, such as windows-1252.")
     private Optional<Charset> encoding = Optional.empty();
 
@@ -287,6 +287,18 @@ final class BillOptions {
                 throw new TypeConversionException("\"" + text + "\" is not a percentage; write it as in 5%");
             }
             return Double.parseDouble(text.substring(0, text.length() - 1)) / 100;
+        }
+    }
+
+    static final class EncodingConverter implements ITypeConverter<Charset> {
+        @Override
+        public Charset convert(String text) {
+            try {
+                return Charset.forName(text);
+            } catch (IllegalArgumentException _) {
+                throw new TypeConversionException("\"" + text
+                        + "\" is not a known encoding; write a name such as UTF-8, UTF-16 or windows-1252");
+            }
         }
     }
 

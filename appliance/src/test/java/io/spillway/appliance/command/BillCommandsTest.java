@@ -157,6 +157,16 @@ class BillCommandsTest {
                 "cold=b2:us-west:standard").err()).contains("there is no inventory");
     }
 
+    @ParameterizedTest
+    @CsvSource({"ansi", "utf 8"})
+    void anUnknownEncodingIsRefusedWithExamples(String name) {
+        CommandRun run = simulate("--encoding", name);
+
+        assertThat(run.code()).isEqualTo(2);
+        assertThat(run.err()).contains("--encoding", "\"" + name + "\" is not a known encoding", "windows-1252")
+                .doesNotContain("java.", "Exception");
+    }
+
     @Test
     void twoTextsAreCompared() throws Exception {
         Path next = Files.writeString(folder.resolve("next.yaml"), POLICY.replace("object.age > days(30)",
