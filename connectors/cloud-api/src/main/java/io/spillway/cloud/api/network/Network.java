@@ -52,7 +52,8 @@ public record Network(Route route, List<X509Certificate> authorities) {
             throw new IllegalArgumentException("a certificate in it is malformed: " + e.getMessage(), e);
         }
         if (found.isEmpty()) {
-            throw new IllegalArgumentException("it holds no certificate in PEM form (-----BEGIN CERTIFICATE-----)");
+            throw new IllegalArgumentException("it holds no certificate; expected PEM text in UTF-8 or ASCII,"
+                    + " which begins with -----BEGIN CERTIFICATE-----");
         }
         return found;
     }

@@ -130,8 +130,8 @@ public final class CertificateFiles implements AutoCloseable {
             LOG.debug("{} cannot be parsed as a certificate", certificateFile, e);
         }
         if (chain.length == 0) {
-            throw new CertificateException(certificateFile
-                    + " holds no certificate; one in PEM begins with -----BEGIN CERTIFICATE-----");
+            throw new CertificateException(certificateFile + " holds no certificate; expected PEM text in UTF-8 or"
+                    + " ASCII, which begins with -----BEGIN CERTIFICATE-----");
         }
         try {
             PrivateKey key = PemKey.read(text.key(), chain[0].getPublicKey().getAlgorithm());

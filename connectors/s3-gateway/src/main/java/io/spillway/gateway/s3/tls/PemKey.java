@@ -31,7 +31,8 @@ final class PemKey {
     static PrivateKey read(byte[] pem, String algorithm) throws GeneralSecurityException {
         Matcher block = BLOCK.matcher(new String(pem, StandardCharsets.ISO_8859_1));
         if (!block.find()) {
-            throw new InvalidKeyException("it holds no key in PEM, which begins with -----BEGIN PRIVATE KEY-----");
+            throw new InvalidKeyException("it holds no key; expected PEM text in UTF-8 or ASCII,"
+                    + " which begins with -----BEGIN PRIVATE KEY-----");
         }
         if (block.group().contains("ENCRYPTED")) {
             throw new InvalidKeyException("it has a passphrase; remove it with: openssl pkey -in OLD -out NEW");

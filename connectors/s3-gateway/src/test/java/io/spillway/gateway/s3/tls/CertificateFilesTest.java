@@ -2,6 +2,7 @@ package io.spillway.gateway.s3.tls;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -115,7 +116,16 @@ class CertificateFilesTest {
         Files.writeString(key, "-----BEGIN EC PRIVATE KEY-----\nMHcC\n-----END EC PRIVATE KEY-----\n");
         assertRefused("the key is damaged", certificate, key);
         Files.writeString(key, "text");
-        assertRefused("holds no key in PEM", certificate, key);
+        assertRefused("holds no key", certificate, key);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"server.crt,certificate", "server.key,key"})
+    void aFileInUtf16IsRefusedWithTheExpectedEncodings(String name, String content) throws IOException {
+        Path file = folder.resolve(name);
+        Files.writeString(file, "\ufeff" + Files.readString(file), StandardCharsets.UTF_16LE);
+
+        assertRefused("holds no " + content + "; expected PEM text in UTF-8 or ASCII", certificate, key);
     }
 
     private static void assertRefused(String message, Path someCertificate, Path someKey) {
