@@ -28,5 +28,6 @@
     <dependency><groupId>io.spillway</groupId><artifactId>policies</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>tiering-engine</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>tiering-packs</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

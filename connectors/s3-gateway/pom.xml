@@ -53,5 +53,7 @@
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId><scope>test</scope></dependency>
     <!-- CRC64NVME in the SDK. -->
     <dependency><groupId>software.amazon.awssdk.crt</groupId><artifactId>aws-crt</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>tiering-packs</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>container-file</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

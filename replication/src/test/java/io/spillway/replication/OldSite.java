@@ -38,7 +38,7 @@ final class OldSite {
         this.key = new PairKey(secret, new SecureRandom());
     }
 
-    void promote() {
+    synchronized void promote() {
         role = Role.WRITES;
         epoch++;
     }

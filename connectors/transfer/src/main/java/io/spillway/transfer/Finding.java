@@ -94,9 +94,7 @@ public record Finding(Kind kind, String name, String detail) {
 
         /** Whether "the copy matches the source" holds only with this exception. */
         public boolean isCaveat() {
-            return this == UNVERIFIED || this == OWNER_NOT_SET
-                    || (compareTo(DIFFERENT) > 0 && !problem && this != UNLISTED && this != SNAPSHOT_FOLDER
-                            && this != FREED_EARLIER);
+            return !problem && this != VANISHED && this != UNLISTED && this != SNAPSHOT_FOLDER && this != FREED_EARLIER;
         }
 
         /** Returns the report's description of this kind and how it is handled. */

@@ -183,6 +183,7 @@ public final class ClusterMembership implements AutoCloseable {
                 known.joined().write(data);
                 logJoined(opened.member().members().size());
             }
+            upgrade.announceMigratedLevel();
             // Keys may have been created while this node was offline.
             routes.peerClients().forEach(secrets::mergeFrom);
         }
@@ -416,6 +417,7 @@ public final class ClusterMembership implements AutoCloseable {
     private void runHeartbeat() {
         Optional<MemberFile> known = membership;
         if (known.isPresent()) {
+            upgrade.announceMigratedLevel();
             recordLevel();
             secrets.pollPeers();
             Revocations.update(cluster().member(), certificates());

@@ -46,7 +46,7 @@ record JoinRequest(byte[] secret, NodeId node, NodeAddress address, int newest, 
         out.write(secret);
         out.writeUTF(node.toString());
         out.writeUTF(address.toString());
-        // This field has no reader left, but release 26 expects it on the wire.
+        // Only format 23 reads this number, and then refuses the join. Later releases skip it.
         out.writeInt(FormatLevel.OLDEST_RUNNING.number());
         out.writeBoolean(hasVolumes);
         out.writeInt(newest);

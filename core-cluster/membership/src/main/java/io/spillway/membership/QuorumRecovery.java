@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.datadirectory.PrivateFile;
@@ -44,6 +45,11 @@ public final class QuorumRecovery {
 
     /** The caller holds the lock of the data directory. */
     public QuorumRecovery(Path data, Path directory, NodeIdentity identity, Clock clock) throws IOException {
+        if (identity.format() < FormatLevel.OLDEST_RUNNING.number()) {
+            // Even the survey would migrate the files, which cannot be undone.
+            throw new IOException("the data directory has format " + identity.format() + ", and nothing was changed."
+                    + " Recover with the release that wrote it, or let spillway serve migrate it first");
+        }
         this.data = data;
         this.directory = directory;
         this.identity = identity;

@@ -13,6 +13,7 @@ import io.spillway.cluster.datadirectory.DataDirectory;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.engine.port.MemberDirectory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,7 @@ public final class Upgrade {
     private final ClusterMembership nodes;
     private final Path data;
     private NodeIdentity identity;
+    private volatile boolean announced;
 
     Upgrade(ClusterMembership nodes, Path data, NodeIdentity identity) {
         this.nodes = nodes;
@@ -98,6 +100,18 @@ public final class Upgrade {
         Status after = status();
         // The leader has applied the new level, which a follower may not have done yet.
         return new Status(Math.max(after.level(), after.newest()), after.newest(), after.nodes(), after.format1Files());
+    }
+
+    /**
+     * Puts the level to which nodes migrate by themselves into the Raft log, once after each start. A member that was left
+     * on an old release then rises to that level too, or stops if it cannot. It would otherwise lead at its own level.
+     */
+    void announceMigratedLevel() {
+        MemberDirectory directory = nodes.cluster().member();
+        if (!announced && directory.levels().current() == FormatLevel.OLDEST_RUNNING) {
+            Outcome outcome = directory.propose(new NamespaceCommand.RaiseLevel(FormatLevel.OLDEST_RUNNING.number()));
+            announced = outcome instanceof Outcome.Done;
+        }
     }
 
     /** Writes the current format level to this node's identity file. */

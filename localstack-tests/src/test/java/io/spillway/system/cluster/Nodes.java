@@ -243,9 +243,11 @@ public final class Nodes implements AutoCloseable {
         restart(index);
     }
 
-    /** Starts another build in the place of all nodes, which have stopped. */
-    void restartAllWith(Path lib) throws IOException, InterruptedException {
-        launches.replaceAll(launch -> launch.of(lib));
+    /** Starts other builds in the place of all nodes, which have stopped. */
+    void restartAllWith(IntFunction<Path> libs) throws IOException, InterruptedException {
+        for (int i = 0; i < launches.size(); i++) {
+            launches.set(i, launches.get(i).of(libs.apply(i)));
+        }
         restartAll();
     }
 

@@ -1,11 +1,12 @@
 package io.spillway.system.cluster;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.PackagedAppliance;
+import io.spillway.system.appliance.Poll;
 import io.spillway.system.release.Release;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.contentOf;
 
 /** A cluster below format level 26 refuses a rolling upgrade, and is upgraded with all nodes stopped. */
 class OldClusterUpgradeIT {
@@ -37,9 +39,10 @@ class OldClusterUpgradeIT {
     }
 
     private void upgrade(Release release, int level, int count) throws Exception {
+        Path old = release.lib();
         try (Nodes nodes = Nodes.start(folder, 0, _ -> new String[]{"env", "-C", folder.toString()})) {
             for (int i = 0; i < count; i++) {
-                nodes.add(release.lib());
+                nodes.add(old);
             }
             try (Clients clients = Clients.start(nodes, 0, "written")) {
                 clients.awaitMore();
@@ -47,10 +50,11 @@ class OldClusterUpgradeIT {
 
                 assertThatThrownBy(() -> ApplianceProcess.start(nodes.launch(2).of(PackagedAppliance.lib())).close())
                         .hasMessageContainingAll(nodes.address(0), "Nothing was changed", "Stop all nodes");
-                assertFormat(nodes, 2, level);
+                assertThat(nodes.data(2).resolve("identity")).content().contains("format=" + level);
                 nodes.restart(2);
                 assertThatThrownBy(nodes::add)
-                        .hasMessageContaining("the cluster is at format level " + level);
+                        .hasMessageContaining(
+                                level == 23 ? "another release" : "the cluster is at format level " + level);
 
                 // This node later gets entries of the old level, which the others have applied with the old release.
                 nodes.node(2).kill();
@@ -60,23 +64,25 @@ class OldClusterUpgradeIT {
                     nodes.node(i).kill();
                 }
 
-                nodes.restartAllWith(PackagedAppliance.lib());
+                // The last release can run at level 26, so a member that was left on it rises with the others.
+                nodes.restartAllWith(i -> i == 1 && release == Release.latest() ? old : PackagedAppliance.lib());
 
                 for (int i = 0; i < count; i++) {
-                    assertFormat(nodes, i, 26);
+                    Path identity = nodes.data(i).resolve("identity");
+                    Poll.awaitThat(identity + " at format 26", Duration.ofMinutes(1),
+                            () -> contentOf(identity.toFile()).contains("format=26"));
                     clients.audit(i);
                 }
             }
-            assertThat(nodes.spillway(2, "cluster", "upgrade", "finish", "--yes", "--json")).contains("FINISHED");
+            if (release != Release.latest()) {
+                assertThat(nodes.spillway(2, "cluster", "upgrade", "finish", "--yes", "--json")).contains("FINISHED");
+            }
             try (Clients clients = Clients.start(nodes, 2, "later")) {
                 clients.awaitMore();
                 clients.stopWithoutErrors();
-                clients.audit(0);
+                clients.audit(1);
             }
         }
     }
 
-    private static void assertFormat(Nodes nodes, int index, int format) throws IOException {
-        assertThat(Files.readString(nodes.data(index).resolve("identity"))).contains("format=" + format);
-    }
 }

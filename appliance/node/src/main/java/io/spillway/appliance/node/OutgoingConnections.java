@@ -36,10 +36,8 @@ public final class OutgoingConnections {
         if (configuration.authorities().isPresent()) {
             Path file = configuration.authorities().get();
             try {
-                // Without the zero bytes, UTF-16 is ASCII.
                 Network.trustEverywhere(
-                        Network.certificates(
-                                new String(SmallFile.readBytes(file), StandardCharsets.ISO_8859_1).replace("\0", "")));
+                        Network.certificates(new String(SmallFile.readBytes(file), StandardCharsets.ISO_8859_1)));
             } catch (IOException e) {
                 throw new StartException(
                         "network.ca-file: " + file + " cannot be read; check its path, permissions and size", e);

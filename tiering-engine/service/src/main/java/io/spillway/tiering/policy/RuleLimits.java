@@ -14,10 +14,7 @@ import io.spillway.policy.Rule.Action;
 import io.spillway.tier.run.GovernedContainers;
 import io.spillway.tier.run.Retainer;
 
-/**
- * What keeps valid rules from working on this appliance: its format level, its longest retention, and buckets without
- * object lock.
- */
+/** What keeps valid rules from working on this appliance: its longest retention, and buckets without object lock. */
 public record RuleLimits(Candidates candidates, Duration longestRetention) {
     /** This is early in the year in every time zone, so a retention until the year's end is longest from here. */
     private static final Instant START_OF_YEAR = Instant.parse("1970-01-02T00:00:00Z");

@@ -6,6 +6,9 @@ import io.spillway.cluster.api.format.FormatLevel;
  * How a log entry from before a migration is applied differently. The Raft log of an upgraded node may end with such
  * entries. Their outcome was acknowledged, or another member has applied them with the old release, so they must change
  * the same rows as they did there. No new entry is subject to any of these rules.
+ *
+ * <p>Differences on which no later outcome depends have no rule: encodings, derived indexes and sums, how long outcomes
+ * are kept, and marks that only cause another count, review or backup.
  */
 public enum ReplayRule {
     NO_PART_CHECKSUMS(FormatLevel.V24),

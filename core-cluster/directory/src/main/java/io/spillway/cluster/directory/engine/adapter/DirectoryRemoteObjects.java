@@ -19,6 +19,7 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.TieringCommand.NoteProofs;
 import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.container.maintenance.LockedWalk;
+import io.spillway.cluster.directory.container.maintenance.MaintenanceReads;
 import io.spillway.cluster.directory.container.maintenance.PackedWalk;
 import io.spillway.cluster.directory.container.setting.ContainerSettings;
 import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
@@ -92,7 +93,8 @@ public final class DirectoryRemoteObjects implements RemoteObjects {
         return () -> walk.isOver()
                 ? Optional.empty()
                 : Optional.of(router.read(container, reads -> reads.retained(walk)).stream()
-                        .collect(Collectors.toMap(ContainerReads.Retained::object, ContainerReads.Retained::until)));
+                        .collect(
+                                Collectors.toMap(MaintenanceReads.Retained::object, MaintenanceReads.Retained::until)));
     }
 
     @Override

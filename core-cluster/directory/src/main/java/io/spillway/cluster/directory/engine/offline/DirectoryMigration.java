@@ -5,16 +5,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.Set;
 
 import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatTooNewException;
 import io.spillway.cluster.directory.container.schema.ContainerSchema;
-import io.spillway.cluster.directory.engine.copy.CopySources;
 import io.spillway.cluster.directory.engine.member.GroupMember;
-import io.spillway.cluster.directory.engine.protocol.OtherMembers;
 import io.spillway.cluster.directory.engine.storage.GroupFiles;
 import io.spillway.cluster.directory.engine.storage.GroupFolders;
 import io.spillway.cluster.directory.engine.storage.Staging;
@@ -26,7 +23,6 @@ import io.spillway.cluster.directory.sqlite.FileFormat;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.link.NodeAddress;
-import io.spillway.cluster.link.RefusedCall;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,41 +76,6 @@ public final class DirectoryMigration {
             LOG.warn("{} is not migrated: {}", file, e.getMessage());
         } catch (VolumeFailedException e) {
             throw new IOException(e.getMessage(), e);
-        }
-    }
-
-    /** Refuses to join a cluster whose level is too low, since the new node would migrate its copy alone. */
-    public void requireJoinable(GroupMember joining, List<NodeAddress> nodes) throws IOException {
-        Path copy = folders.root().resolveSibling("joined-namespace.db");
-        try (OtherMembers others = new OtherMembers(joining)) {
-            var sources = new CopySources(others, nodes, () -> true);
-            Database.deleteWithCompanions(copy);
-            sources.retry("Asking for the cluster's format level", () -> fetchNamespace(sources, copy));
-            FormatLevel level = Files.exists(copy) ? levelOf(copy) : FormatLevel.BASE;
-            if (!level.isAtLeast(FormatLevel.OLDEST_RUNNING)) {
-                throw new IOException(("the cluster is at format level %d, and this release joins from level %d."
-                        + " Upgrade the cluster first, then start this node again")
-                        .formatted(level.number(), FormatLevel.OLDEST_RUNNING.number()));
-            }
-        } finally {
-            Database.deleteWithCompanions(copy);
-        }
-    }
-
-    private static void fetchNamespace(CopySources sources, Path copy) throws IOException {
-        try {
-            sources.fetch(GroupFiles.NAMESPACE_FILE, 0, OptionalLong.empty(), copy);
-        } catch (RefusedCall e) {
-            // Only format 23 lacks the route.
-            if (e.status() != RefusedCall.NOT_FOUND) {
-                throw e;
-            }
-        }
-    }
-
-    private static FormatLevel levelOf(Path namespace) {
-        try (Database file = Database.open(namespace, NamespaceSchema.FORMAT)) {
-            return NamespaceSchema.FORMAT.levelOf(file);
         }
     }
 }

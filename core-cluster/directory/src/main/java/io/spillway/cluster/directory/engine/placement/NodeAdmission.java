@@ -4,18 +4,22 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.directory.Directory;
 import io.spillway.cluster.directory.command.RemoteCalls;
 import io.spillway.cluster.directory.engine.copy.CopySources;
 import io.spillway.cluster.directory.engine.copy.DirectoryCopy;
 import io.spillway.cluster.directory.engine.hosting.RootView;
 import io.spillway.cluster.directory.engine.member.GroupMember;
-import io.spillway.cluster.directory.engine.offline.DirectoryMigration;
 import io.spillway.cluster.directory.engine.protocol.DirectoryProtocol;
 import io.spillway.cluster.directory.engine.protocol.LeaderCalls;
 import io.spillway.cluster.directory.engine.protocol.OtherMembers;
+import io.spillway.cluster.directory.engine.storage.GroupFiles;
 import io.spillway.cluster.directory.engine.storage.GroupFolders;
+import io.spillway.cluster.directory.namespace.NamespaceSchema;
+import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.directory.topology.GroupMap.Node;
 import io.spillway.cluster.link.NodeAddress;
@@ -79,9 +83,30 @@ public final class NodeAdmission {
      */
     public static void prepareJoin(Path folder, GroupMember joining, List<NodeAddress> nodes, String replaced)
             throws IOException {
-        new DirectoryMigration(folder).requireJoinable(joining, nodes);
+        requireRunningLevel(folder.resolveSibling("joined-namespace.db"), joining, nodes);
         if (!requestAdmission(new GroupFolders(folder), joining, nodes, replaced)) {
             copyMetadata(folder, joining, nodes);
+        }
+    }
+
+    /** Refuses to join a cluster whose format level is too low, since the new node would migrate its copy alone. */
+    private static void requireRunningLevel(Path copy, GroupMember joining, List<NodeAddress> nodes)
+            throws IOException {
+        try (OtherMembers others = new OtherMembers(joining)) {
+            var sources = new CopySources(others, nodes, () -> true);
+            Database.deleteWithCompanions(copy);
+            sources.retry("Asking for the cluster's format level",
+                    () -> sources.fetch(GroupFiles.NAMESPACE_FILE, 0, OptionalLong.empty(), copy));
+            try (Database namespace = Database.open(copy, NamespaceSchema.FORMAT)) {
+                FormatLevel level = NamespaceSchema.FORMAT.levelOf(namespace);
+                if (!level.isAtLeast(FormatLevel.OLDEST_RUNNING)) {
+                    throw new IOException(("the cluster is at format level %d, and this release joins from level %d."
+                            + " Upgrade the cluster first, then start this node again")
+                            .formatted(level.number(), FormatLevel.OLDEST_RUNNING.number()));
+                }
+            }
+        } finally {
+            Database.deleteWithCompanions(copy);
         }
     }
 }
