@@ -87,9 +87,10 @@ final class PolicyFactory {
             PriceContract contract, AlarmBook alarms, ClusterMembership membership) {
         contract.alarm().ifPresent(alarm -> alarms.raise(AlarmKind.PRICES.of(), alarm));
         policies.frozen().forEach((policy, why) -> alarms.raise(AlarmKind.POLICY_FROZEN.of(policy), why));
-        new PolicyAlarms(policies, alarms).updateEvacuationAlarms();
+        var policyAlarms = new PolicyAlarms(policies, alarms);
+        policyAlarms.updateEvacuationAlarms();
         var scheduler = shutdown.add("policy scheduler",
-                new PolicyScheduler(engine, policies, records, clock, directory::isLeader,
+                new PolicyScheduler(engine, policies, policyAlarms, records, clock, directory::isLeader,
                         new PendingReads(membership)::flushAllNodes));
         scheduler.restoreLastRunAlarms();
         return scheduler;

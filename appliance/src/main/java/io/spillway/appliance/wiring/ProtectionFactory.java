@@ -19,7 +19,7 @@ import jakarta.inject.Singleton;
 
 /** Assembles the reports on what a restore would return. */
 @Factory
-final class ProtectionFactory {
+public final class ProtectionFactory {
     @Singleton
     ProtectionReport report(TieringEngine engine, PolicyRegistry policies, Recalls recalls, Clock clock,
             Optional<DataDirectory> directory, AccountKeys keys, Optional<SitePairs> pairs) {

@@ -13,6 +13,7 @@ import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.wiring.PartialContext;
+import io.spillway.appliance.wiring.ProtectionFactory;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.account.Quotas;
 import io.spillway.cluster.api.account.AccessKeyRegister;
@@ -42,7 +43,8 @@ public final class AdminFixture {
     static AdminServer start(AdminConfiguration configuration, AdminKeys keys, AdminServer.NodeDescription facts,
             Ports ports,
             Duration timeout) throws CertificateException {
-        ApplicationContext context = new PartialContext(AdminServer.newContextBuilder(configuration), List.of());
+        ApplicationContext context = new PartialContext(AdminServer.newContextBuilder(configuration),
+                List.of(ProtectionFactory.class));
         context.getEnvironment()
                 .addPropertySource(PropertySource.of("test", AdminServer.micronautProperties(configuration.address())));
         TierOnDisk.Tier tier = ports.tier();

@@ -102,7 +102,9 @@ class VerdictContractTest {
 
     @Test
     void theTestsOfTheOtherConcludingCommandsExist() throws IOException {
-        Set<String> tests = Stream.concat(sources("appliance/src/test"), sources("localstack-tests/src/test"))
+        Set<String> tests = Stream
+                .concat(Stream.concat(sources("appliance/src/test"), sources("appliance/node/src/test")),
+                        sources("localstack-tests/src/test"))
                 .map(file -> file.getFileName().toString().replace(".java", "")).collect(Collectors.toSet());
         assertThat(tests).containsAll(VerdictScenes.ELSEWHERE.values());
     }

@@ -22,6 +22,7 @@ import io.spillway.cluster.api.registry.PolicyRunRecord;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.policy.check.CheckResult;
+import io.spillway.tiering.policy.PolicyAlarms;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.policy.PolicyScheduler;
 import org.junit.jupiter.api.Test;
@@ -51,7 +52,7 @@ class PolicySchedulerTest {
                 new Class<?>[]{Candidates.class}, (_, _, _) -> false);
         var policies = new PolicyRegistry(records, null, null, Map.of(), _ -> Set.of(), null, candidates, Duration.ZERO,
                 Clock.systemUTC());
-        try (var runs = new PolicyScheduler(null, policies, records, Clock.systemUTC(), () -> true, () -> {})) {
+        try (var runs = new PolicyScheduler(null, policies, null, records, Clock.systemUTC(), () -> true, () -> {})) {
             runs.start();
             runs.resume("archive");
             assertThat(again.await(2, TimeUnit.MINUTES)).isTrue();
@@ -164,7 +165,8 @@ class PolicySchedulerTest {
                         }
                         return method.invoke(tier.records(), arguments);
                     });
-            try (PolicyScheduler runs = new PolicyScheduler(tier.engine(), tier.policies(), records, clock,
+            try (PolicyScheduler runs = new PolicyScheduler(tier.engine(), tier.policies(),
+                    new PolicyAlarms(tier.policies(), tier.engine().alarmBook()), records, clock,
                     () -> true, () -> {})) {
                 runs.requestRun("broken", Optional.empty());
                 runs.requestRun("fine", Optional.empty());

@@ -184,7 +184,7 @@ public final class TierOnDisk implements AutoCloseable {
                         List.of(BackReferences.class, KeyFactory.class, IdentityFactory.class, TargetFactory.class,
                                 TieringFactory.class,
                                 PolicyFactory.class, NotificationFactory.class, TransferFactory.class,
-                                SelfServiceFactory.class)));
+                                SelfServiceFactory.class, ProtectionFactory.class)));
         var membership = parts.add("membership",
                 new ClusterMembership(folder.resolve("data"), identity, Optional.empty(), false, MasterKeySource.LOCAL,
                         random,

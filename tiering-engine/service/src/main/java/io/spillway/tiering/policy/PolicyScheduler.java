@@ -89,12 +89,13 @@ public final class PolicyScheduler implements AutoCloseable {
     }
 
     /** @param isLeader whether this node is the one that runs policies now */
-    public PolicyScheduler(TieringEngine engine, PolicyRegistry policies, PolicyRecords records, Clock clock,
+    public PolicyScheduler(TieringEngine engine, PolicyRegistry policies, PolicyAlarms alarms, PolicyRecords records,
+            Clock clock,
             BooleanSupplier isLeader, Runnable storeReads) {
         this.isLeader = isLeader;
         this.storeReads = storeReads;
         this.engine = engine;
-        this.alarms = new PolicyAlarms(policies, engine.alarmBook());
+        this.alarms = alarms;
         this.policies = policies;
         this.records = records;
         this.clock = clock;
