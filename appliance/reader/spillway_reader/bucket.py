@@ -16,6 +16,8 @@ STATES = {"version": "current", "former": "noncurrent", "expired": "history"}
 VALUE = struct.Struct(">qqIIBB32s")
 NAMED, LOCKED = 1, 2
 LOCK_SIZE = 18
+# This bit of a lock's second byte means that a ledger entry follows the lock.
+FREED = 0x10
 NO_PLACEMENT = 3
 
 
@@ -36,6 +38,14 @@ def checked(row: sqlite3.Row | None) -> sqlite3.Row:
     if row is None or _checksum(row[:-1]) != row["crc"] & 0xFFFFFFFF:
         raise Unreadable("a row of its metadata is damaged")
     return row
+
+
+def _skip_lock(value: Fields) -> None:
+    """Skips a version's lock, and the ledger entry of a freed file: its flags, prefix length, share and job."""
+    if value.take(LOCK_SIZE)[1] & FREED:
+        value.take(3)
+        value.text()
+        value.text()
 
 
 @dataclass(frozen=True)
@@ -124,7 +134,8 @@ class Bucket:
     def decode(self, table: str, row: sqlite3.Row) -> Version:
         value = Fields([checked(row)["value"]])
         modified, _, _, attributes_checksum, flags, placement, digest = VALUE.unpack(value.take(VALUE.size))
-        value.take(LOCK_SIZE if flags & LOCKED else 0)
+        if flags & LOCKED:
+            _skip_lock(value)
         texts = []
         while value.has(1):
             texts.append(value.text())
