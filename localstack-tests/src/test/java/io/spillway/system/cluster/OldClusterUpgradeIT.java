@@ -24,59 +24,52 @@ class OldClusterUpgradeIT {
     Path folder;
 
     @Test
-    void aClusterThatTheLastReleaseRunsAtLevel25() throws Exception {
+    void aMemberThatIsLeftOnTheLastReleaseRisesWithTheOthers() throws Exception {
         Release.FORMAT_25.unpack(folder);
         Files.move(folder.resolve("data"), folder.resolve("node-0"));
-        upgrade(Release.latest(), 25, 3);
+        Path old = Release.latest().lib();
+        try (Nodes nodes = Nodes.start(folder, 0, _ -> new String[]{"env", "-C", folder.toString()})) {
+            nodes.add(old);
+            nodes.add(old);
+            try (Clients clients = Clients.start(nodes, 0, "written")) {
+                clients.awaitMore();
+                clients.stopWithoutErrors();
+                assertThatThrownBy(nodes::add).hasMessageContaining("the cluster is at format level 25");
+                assertRollingUpgradeIsRefused(nodes, 1, 25);
+                nodes.node(0).kill();
+
+                nodes.restartAllWith(i -> i == 0 ? old : PackagedAppliance.lib());
+
+                assertMigrated(nodes, 2, clients);
+            }
+        }
     }
 
     /** The fourth node gives the cluster a group map. */
     @ParameterizedTest
     @Tag("releases")
     @CsvSource({"FORMAT_23,23,3", "FORMAT_24,24,3", "FORMAT_25,25,4"})
-    void aClusterOfAnOldRelease(Release release, int level, int count) throws Exception {
-        upgrade(release, level, count);
-    }
-
-    private void upgrade(Release release, int level, int count) throws Exception {
-        Path old = release.lib();
-        try (Nodes nodes = Nodes.start(folder, 0, _ -> new String[]{"env", "-C", folder.toString()})) {
+    void aKilledClusterIsUpgradedAlthoughAMemberLags(Release release, int level, int count) throws Exception {
+        try (Nodes nodes = Nodes.start(folder, 0)) {
             for (int i = 0; i < count; i++) {
-                nodes.add(old);
+                nodes.add(release.lib());
             }
+            assertThatThrownBy(nodes::add)
+                    .hasMessageContaining(level == 23 ? "another release" : "the cluster is at format level " + level);
+            assertRollingUpgradeIsRefused(nodes, 2, level);
+            // The stopped node later gets these entries, which the others have applied with the old release.
             try (Clients clients = Clients.start(nodes, 0, "written")) {
-                clients.awaitMore();
-                int _ = nodes.node(2).stop();
-
-                assertThatThrownBy(() -> ApplianceProcess.start(nodes.launch(2).of(PackagedAppliance.lib())).close())
-                        .hasMessageContainingAll(nodes.address(0), "Nothing was changed", "Stop all nodes");
-                assertThat(nodes.data(2).resolve("identity")).content().contains("format=" + level);
-                nodes.restart(2);
-                assertThatThrownBy(nodes::add)
-                        .hasMessageContaining(
-                                level == 23 ? "another release" : "the cluster is at format level " + level);
-
-                // This node later gets entries of the old level, which the others have applied with the old release.
-                nodes.node(2).kill();
                 clients.awaitMore();
                 clients.stopWithoutErrors();
                 for (int i = 0; i < count; i++) {
                     nodes.node(i).kill();
                 }
 
-                // The last release can run at level 26, so a member that was left on it rises with the others.
-                nodes.restartAllWith(i -> i == 1 && release == Release.latest() ? old : PackagedAppliance.lib());
+                nodes.restartAllWith(_ -> PackagedAppliance.lib());
 
-                for (int i = 0; i < count; i++) {
-                    Path identity = nodes.data(i).resolve("identity");
-                    Poll.awaitThat(identity + " at format 26", Duration.ofMinutes(1),
-                            () -> contentOf(identity.toFile()).contains("format=26"));
-                    clients.audit(i);
-                }
+                assertMigrated(nodes, count, clients);
             }
-            if (release != Release.latest()) {
-                assertThat(nodes.spillway(2, "cluster", "upgrade", "finish", "--yes", "--json")).contains("FINISHED");
-            }
+            assertThat(nodes.spillway(2, "cluster", "upgrade", "finish", "--yes", "--json")).contains("FINISHED");
             try (Clients clients = Clients.start(nodes, 2, "later")) {
                 clients.awaitMore();
                 clients.stopWithoutErrors();
@@ -85,4 +78,19 @@ class OldClusterUpgradeIT {
         }
     }
 
+    private static void assertRollingUpgradeIsRefused(Nodes nodes, int index, int level) throws Exception {
+        int _ = nodes.node(index).stop();
+        assertThatThrownBy(() -> ApplianceProcess.start(nodes.launch(index).of(PackagedAppliance.lib())).close())
+                .hasMessageContainingAll(nodes.address(0), "Nothing was changed", "Stop all nodes");
+        assertThat(nodes.data(index).resolve("identity")).content().contains("format=" + level);
+    }
+
+    private static void assertMigrated(Nodes nodes, int count, Clients clients) throws Exception {
+        for (int i = 0; i < count; i++) {
+            Path identity = nodes.data(i).resolve("identity");
+            Poll.awaitThat(identity + " at format 26", Duration.ofMinutes(1),
+                    () -> contentOf(identity.toFile()).contains("format=26"));
+            clients.audit(i);
+        }
+    }
 }

@@ -60,7 +60,7 @@ public final class SectionApplier {
 
     private final Transaction tx;
     private final Graces graces;
-    private final ReceivedData data;
+    private final ReceivedContent data;
     private final Set<ObjectKey> changedKeys = new LinkedHashSet<>();
     private ReplicationProgressRow replicationProgress;
     /** Present while applying a section whose replaced versions go into the history. */
@@ -69,7 +69,7 @@ public final class SectionApplier {
     private SectionApplier(Transaction tx, List<Arrived> arrived, Graces graces, boolean followsDeferred) {
         this.tx = tx;
         this.graces = graces;
-        this.data = new ReceivedData(tx, arrived, graces, followsDeferred);
+        this.data = new ReceivedContent(tx, arrived, graces, followsDeferred);
         this.replicationProgress = ReplicationProgressRow.load(tx.file());
     }
 

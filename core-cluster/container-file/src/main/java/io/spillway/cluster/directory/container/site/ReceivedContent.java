@@ -31,14 +31,14 @@ import io.spillway.cluster.directory.container.version.VersionRow.Placement;
 import io.spillway.cluster.directory.container.version.VersionTable;
 
 /** Verifies the data that has arrived for a section's versions, and attaches it to them. */
-final class ReceivedData {
+final class ReceivedContent {
     private final Transaction tx;
     private final Graces graces;
     private final Map<VersionId, Arrived> arrivedVersions;
     private final boolean followsDeferred;
 
     /** @param followsDeferred whether deferred sections have changed the bucket since the data was requested */
-    ReceivedData(Transaction tx, List<Arrived> arrived, Graces graces, boolean followsDeferred) {
+    ReceivedContent(Transaction tx, List<Arrived> arrived, Graces graces, boolean followsDeferred) {
         this.tx = tx;
         this.graces = graces;
         this.arrivedVersions = arrived.stream().collect(Collectors.toMap(Arrived::version, each -> each));
