@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -318,12 +319,22 @@ class MemberRecoveryTest {
 
     @Test
     @Tag("faults")
-    void membersThatRatisFailedToWriteAreStoredBeforeThePurge() throws Exception {
+    void aChangeOfMembersThatCannotBeWrittenIsStoredOnceItCanBe() throws Exception {
+        Path obstacle;
         try (Stream<Path> files = Files.walk(a.path().resolve("raft"))) {
-            Files.createDirectories(files.filter(file -> file.endsWith("current")).findAny().orElseThrow()
+            obstacle = Files.createDirectories(files.filter(file -> file.endsWith("current")).findAny().orElseThrow()
                     .resolve("raft-meta.conf.tmp/obstacle"));
         }
-        nodes.join("b");
+        try (var joining = Executors.newSingleThreadExecutor()) {
+            Future<Node> joined = joining.submit(() -> nodes.join("b"));
+            // Ratis stops a member that cannot write its configuration.
+            for (long end = System.nanoTime() + Duration.ofMinutes(1).toNanos(); a.engine().isLeader(); Thread
+                    .sleep(20)) {
+                assertThat(System.nanoTime()).as("the leader stops").isLessThan(end);
+            }
+            FileTrees.delete(obstacle.getParent());
+            Node _ = joined.get();
+        }
         put(a, buckets(1).getFirst(), "key");
         a.engine().flush();
 

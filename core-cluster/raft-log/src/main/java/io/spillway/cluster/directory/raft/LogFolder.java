@@ -65,10 +65,7 @@ final class LogFolder {
                 .toList();
     }
 
-    /**
-     * Makes a change of members durable before its entry is purged. Ratis only logs a failed write, and syncs no
-     * folder.
-     */
+    /** Makes a change of members durable before its entry is purged. Ratis syncs no folder. */
     void syncMembers(LogEntryProto change) throws IOException {
         Path file = current().resolve(MEMBERS_FILE);
         if (!Files.exists(file) || LogEntryProto.parseFrom(Files.readAllBytes(file)).getIndex() < change.getIndex()) {

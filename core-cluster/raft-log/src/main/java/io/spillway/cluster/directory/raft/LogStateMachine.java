@@ -58,6 +58,7 @@ final class LogStateMachine extends BaseStateMachine {
     private volatile long lastOperation;
     private volatile boolean isLeader;
     private volatile boolean admitted;
+    private volatile boolean dismissed;
     private volatile long purgeableIndex = Long.MAX_VALUE;
     /** The snapshot index that Ratis holds. Reporting a lower one terminates the member, even after a restart. */
     private long purgedIndex;
@@ -250,6 +251,16 @@ final class LogStateMachine extends BaseStateMachine {
         admitted |= members.getPeersList().stream().anyMatch(peer -> peer.getId().equals(getId().toByteString()));
         unsyncedMembers
                 .set(LogEntryProto.newBuilder().setTerm(term).setIndex(index).setConfigurationEntry(members).build());
+    }
+
+    /** The other members have told this one that it no longer belongs to the group, or the server is closing. */
+    @Override
+    public void notifyServerShutdown(RoleInfoProto role, boolean wholeServer) {
+        dismissed = true;
+    }
+
+    boolean isDismissed() {
+        return dismissed;
     }
 
     @Override

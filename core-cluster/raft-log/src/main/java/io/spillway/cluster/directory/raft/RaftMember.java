@@ -280,7 +280,7 @@ final class RaftMember implements AutoCloseable {
     @Nullable
     Throwable stopCause() {
         Throwable fault = machine.fault();
-        return fault == null && server.getLifeCycleState().isClosingOrClosed()
+        return fault == null && (server.getLifeCycleState().isClosingOrClosed() || hasDivisionFailed())
                 ? new IllegalStateException("Ratis has closed itself")
                 : fault;
     }
@@ -310,6 +310,20 @@ final class RaftMember implements AutoCloseable {
     boolean leads() {
         try {
             return machine.leads() && division().getInfo().isLeader();
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /**
+     * Ratis closes only the division if it cannot store a change of members, as on a full disk. It does the same to a
+     * member that was removed, which must stay closed.
+     */
+    private boolean hasDivisionFailed() {
+        try {
+            RaftServer.Division division = division();
+            return division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED && !machine.isDismissed()
+                    && division.getRaftConf().getPeer(server.getId()) != null;
         } catch (IOException _) {
             return false;
         }
