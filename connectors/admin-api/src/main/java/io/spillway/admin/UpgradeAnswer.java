@@ -47,8 +47,8 @@ public record UpgradeAnswer(int level, int newest, State state, List<NodeLevel> 
         return switch (state) {
             case FINISHED -> "There is no upgrade to finish.";
             case READY ->
-                "All nodes support level " + newest + ". You can still go back to the previous release; features"
-                        + " of the new level wait until you run: spillway cluster upgrade finish";
+                "All nodes support level " + newest + ". You can still go back to a release of format " + level
+                        + ", but to no older one. Features of the new level wait until you run: spillway cluster upgrade finish";
             case WAITING -> nodes.stream().filter(node -> node.supports() == null || node.supports() < newest)
                     .map(node -> node.supports() == null
                             ? "Node " + node.address() + " does not answer: start it, or remove it from the cluster."

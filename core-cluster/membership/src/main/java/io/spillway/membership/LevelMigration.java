@@ -58,7 +58,8 @@ public final class LevelMigration {
                 TARGET.number());
         migration.run();
         DataDirectory.raiseFormat(data, identity, TARGET);
-        LOG.info("The data directory has format {}; earlier releases refuse it", TARGET.number());
+        LOG.info("Migrated to format {}, which earlier releases refuse. To end the upgrade, run:"
+                + " spillway cluster upgrade finish", TARGET.number());
         return identity.withFormat(TARGET.number());
     }
 
