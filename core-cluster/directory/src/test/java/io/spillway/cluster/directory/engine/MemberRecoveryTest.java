@@ -320,25 +320,30 @@ class MemberRecoveryTest {
     @Test
     @Tag("faults")
     void aChangeOfMembersThatCannotBeWrittenIsStoredOnceItCanBe() throws Exception {
+        nodes.join("b");
+        Node leader = nodes.leader();
+        // The last entry of that join must have been applied.
+        ContainerRef bucket = buckets(1).getFirst();
         Path obstacle;
-        try (Stream<Path> files = Files.walk(a.path().resolve("raft"))) {
+        try (Stream<Path> files = Files.walk(leader.path().resolve("raft"))) {
             obstacle = Files.createDirectories(files.filter(file -> file.endsWith("current")).findAny().orElseThrow()
                     .resolve("raft-meta.conf.tmp/obstacle"));
         }
         try (var joining = Executors.newSingleThreadExecutor()) {
-            Future<Node> joined = joining.submit(() -> nodes.join("b"));
+            Future<Node> joined = joining.submit(() -> nodes.join("c"));
             // Ratis stops a member that cannot write its configuration.
-            for (long end = System.nanoTime() + Duration.ofMinutes(1).toNanos(); a.engine().isLeader(); Thread
+            for (long end = System.nanoTime() + Duration.ofMinutes(1).toNanos(); leader.engine().isLeader(); Thread
                     .sleep(20)) {
                 assertThat(System.nanoTime()).as("the leader stops").isLessThan(end);
             }
             FileTrees.delete(obstacle.getParent());
             Node _ = joined.get();
         }
-        put(a, buckets(1).getFirst(), "key");
-        a.engine().flush();
+        put(nodes.leader(), bucket, "key");
+        leader.engine().awaitQuorum();
+        leader.engine().flush();
 
-        assertThat(ReplicatedLog.members(a.path().resolve("raft"))).hasSize(2);
+        assertThat(ReplicatedLog.members(leader.path().resolve("raft"))).hasSize(3);
     }
 
     @Test

@@ -184,6 +184,11 @@ public final class CatchUp {
         seedMembers = members;
         CopySources sources = copySourcesOf(members);
         sources.retry("Joining the cluster", () -> {
+            // The leader may have failed after it added this node, which was then elected. No other member can answer.
+            if (group.leads()) {
+
+                return;
+            }
             long before = group.appliedIndex();
             sources.renewLease();
             try {
