@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 @Command(name = "upgrade", description = {"Shows and finishes an upgrade.",
-        "A new release writes the previous release's format, so you can go back, until you finish the upgrade."},
+        "Until you finish it, you can go back to a release of format 26. Older data is migrated at the start."},
         footer = {
                 "%nExamples:", "  spillway cluster upgrade status", "  spillway cluster upgrade finish"})
 public final class UpgradeCommand extends ConsoleCommand {
