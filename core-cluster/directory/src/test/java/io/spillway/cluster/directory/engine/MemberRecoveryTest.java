@@ -317,10 +317,13 @@ class MemberRecoveryTest {
         assertThat(a.engine().members()).hasSize(2);
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
     @Tag("faults")
-    void aChangeOfMembersThatCannotBeWrittenIsStoredOnceItCanBe() throws Exception {
-        nodes.join("b");
+    void aChangeOfMembersThatCannotBeWrittenIsStoredOnceItCanBe(int members) throws Exception {
+        if (members == 2) {
+            nodes.join("b");
+        }
         Node leader = nodes.leader();
         // The last entry of that join must have been applied.
         ContainerRef bucket = buckets(1).getFirst();
@@ -343,7 +346,7 @@ class MemberRecoveryTest {
         leader.engine().awaitQuorum();
         leader.engine().flush();
 
-        assertThat(ReplicatedLog.members(leader.path().resolve("raft"))).hasSize(3);
+        assertThat(ReplicatedLog.members(leader.path().resolve("raft"))).hasSize(members + 1);
     }
 
     @Test

@@ -122,12 +122,11 @@ final class LogPort {
             throw new IOException("member " + envelope.getReplyId().toStringUtf8() + " does not run on this node");
         }
         try {
-            Object reply = request instanceof AppendEntriesRequestProto entries
-                    ? member.append(entries)
-                    : method.invoke(member.server(), request);
-            if (request instanceof RequestVoteRequestProto) {
-                member.syncVote();
-            }
+            Object reply = switch (request) {
+                case AppendEntriesRequestProto entries -> member.append(entries);
+                case RequestVoteRequestProto vote -> member.vote(vote);
+                default -> method.invoke(member.server(), request);
+            };
             if (request instanceof InstallSnapshotRequestProto offer
                     && reply instanceof InstallSnapshotReplyProto answer
                     && answer.getResult() == InstallSnapshotResult.ALREADY_INSTALLED

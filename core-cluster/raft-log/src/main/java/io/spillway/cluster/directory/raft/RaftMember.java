@@ -25,11 +25,16 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
@@ -221,11 +226,28 @@ final class RaftMember implements AutoCloseable {
     }
 
     /**
-     * Ratis syncs the file of a vote but not its folder. After a power cut, this member could otherwise vote twice in
-     * one term.
+     * Passes a candidate's request to Ratis, which syncs the file of a vote but not its folder. After a power cut, this
+     * member could otherwise vote twice in one term.
      */
-    void syncVote() throws IOException {
+    RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
+        DivisionInfo state = division().getInfo();
+        if (state.getLifeCycleState() == LifeCycle.State.STARTING) {
+            activate(request.getServerRequest(), state.getCurrentTerm());
+        }
+        RequestVoteReplyProto reply = server.requestVote(request);
         FileTrees.sync(folder.current());
+        return reply;
+    }
+
+    /**
+     * Ratis lets a newcomer vote only after a leader's heartbeat. If the leader failed during the join, there may be no
+     * next leader without that vote. This heartbeat changes neither the term, the log nor the commit index.
+     */
+    private void activate(RaftRpcRequestProto candidate, long term) throws IOException {
+        RaftPeerId sender = leader().orElse(RaftPeerId.valueOf(candidate.getRequestorId()));
+        AppendEntriesReplyProto _ = server.appendEntries(AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(candidate.toBuilder().setRequestorId(sender.toByteString())).setLeaderTerm(term)
+                .setLeaderCommit(RaftLog.INVALID_LOG_INDEX).build());
     }
 
     private void awaitReplay() throws IOException {

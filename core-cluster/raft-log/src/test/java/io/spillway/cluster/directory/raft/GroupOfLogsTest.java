@@ -26,8 +26,11 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLogBase;
@@ -38,6 +41,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -140,6 +145,14 @@ class GroupOfLogsTest {
     }
 
     private Node founder() throws Exception {
+        Node first = unopenedFounder();
+        first.open();
+        first.log.awaitCurrent(PATIENCE);
+        // It may answer reads a moment before it learns that it leads.
+        return leader();
+    }
+
+    private Node unopenedFounder() throws Exception {
         Node first = new Node("a");
         java.nio.file.Files.createDirectories(first.path());
         try (ReplicatedLog alone = ReplicatedLog.open(first.path(), ReplicatedLogSettings.SMALL, first.files,
@@ -151,10 +164,7 @@ class GroupOfLogsTest {
         }
         ReplicatedLog.bootstrap(first.path(), first.files.applied(), new Member("a", HOST, first.route.port(),
                 trusted.keyManager(), trusted.trustManager(), trusted::isRevoked));
-        first.open();
-        first.log.awaitCurrent(PATIENCE);
-        // It may answer reads a moment before it learns that it leads.
-        return leader();
+        return first;
     }
 
     private Node join(String name, Node leader) throws Exception {
@@ -223,6 +233,43 @@ class GroupOfLogsTest {
         first.log.changeMembers(first.log.peers(), List.of(first.peer(), joining.peer()));
         joining.log.awaitCurrent(PATIENCE);
         assertThat(joining.log.peers()).extracting(Peer::name).containsExactlyInAnyOrder("a", "b");
+    }
+
+    /** The newcomer is one configuration behind. With the final one, the former leader needs the newcomer's vote. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aJoinThatTheLeadersCrashInterruptsEndsWithALeader(boolean isJointCommitted) throws Exception {
+        Node first = unopenedFounder();
+        Node joining = new Node("b");
+        joining.files.copy(first.files);
+        ReplicatedLog.resetAfter(joining.path(), joining.files.applied());
+        RaftConfigurationProto before = RaftConfigurationProto.newBuilder().addPeers(protoOf(first)).build();
+        RaftConfigurationProto joint = before.toBuilder().addPeers(protoOf(joining)).addOldPeers(protoOf(first))
+                .build();
+        storeMembers(first, isJointCommitted ? joint.toBuilder().clearOldPeers().build() : joint);
+        storeMembers(joining, isJointCommitted ? joint : before);
+
+        first.open();
+        joining.open();
+
+        await("the group to accept a write", () -> first.log.leads() && acceptsWrite(first)
+                || joining.log.leads() && acceptsWrite(joining));
+        joining.log.awaitCurrent(PATIENCE);
+        first.log.awaitCurrent(PATIENCE);
+        assertThat(joining.files.operations()).isEqualTo(first.files.operations()).hasSizeGreaterThan(5);
+        assertThat(joining.log.peers()).extracting(Peer::name).containsExactlyInAnyOrder("a", "b");
+    }
+
+    private static RaftPeerProto protoOf(Node node) {
+        return RaftPeer.newBuilder().setId(node.peer().name()).setAddress(node.peer().address()).build()
+                .getRaftPeerProto();
+    }
+
+    private static void storeMembers(Node node, RaftConfigurationProto members) throws IOException {
+        LogPosition last = node.files.applied();
+        java.nio.file.Files.write(new LogFolder(node.path()).current().resolve("raft-meta.conf"), LogEntryProto
+                .newBuilder().setTerm(last.term()).setIndex(last.index()).setConfigurationEntry(members).build()
+                .toByteArray());
     }
 
     @Test
