@@ -126,7 +126,8 @@ class FormatLevelsOfSitesTest extends TwoSites {
                     failed -> assertThat(failed.reason()).contains("below format level 26", "install that release"));
         }
         awaitProblem(b, "site a", "below format level 26");
-        assertThatThrownBy(() -> b.pair().promote(false, List.of())).hasMessageContaining("below format level 26");
+        assertThatThrownBy(() -> b.pair().promote(false, List.of())).hasMessageContainingAll("below format level 26",
+                "promote --lost");
 
         a.open();
         SiteOnDisk.awaitEqual(a, b, BUCKET);

@@ -118,7 +118,7 @@ final class MountCommand extends ConsoleCommand implements Callable<Integer> {
         }
         try {
             SSLContext tls = SSLContext.getInstance("TLS");
-            tls.init(null, new Network(Route.SDK_DEFAULT, Network.certificates(SmallFile.readString(certificate.get())))
+            tls.init(null, new Network(Route.SDK_DEFAULT, Network.certificates(SmallFile.readPem(certificate.get())))
                     .trustManagers(), null);
             return Optional.of(tls);
         } catch (IOException _) {

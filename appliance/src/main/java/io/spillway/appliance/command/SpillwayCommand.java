@@ -42,6 +42,8 @@ public final class SpillwayCommand {
 
     /** Runs a command with the given output streams, and returns its exit code. */
     public static int run(PrintWriter out, PrintWriter err, String... given) {
+        // A quotation mark in a value is only text, but picocli would warn of it on the process's standard error.
+        CommandLine.tracer().setLevel(CommandLine.TraceLevel.OFF);
         List<String> words = withArgumentFiles(given);
         return commandLineFor(words, out, err).setExpandAtFiles(false).execute(words.toArray(String[]::new));
     }

@@ -479,7 +479,11 @@ public final class SiteRoles {
         if (site().role() == Role.WRITES) {
             throw new IOException("this site is already the primary");
         }
-        peerLevel.requireNoProblem();
+        Optional<String> outdated = peerLevel.problem();
+        if (outdated.isPresent()) {
+            throw new IOException("the roles were not changed: " + outdated.get()
+                    + ". If that site is lost, run: spillway site promote --lost");
+        }
         if (timeline.hasPeerDiverged()) {
             throw new IOException(SiteTimeline.PEER_DIVERGED_MESSAGE);
         }

@@ -37,7 +37,7 @@ public final class OutgoingConnections {
             Path file = configuration.authorities().get();
             try {
                 Network.trustEverywhere(
-                        Network.certificates(new String(SmallFile.readBytes(file), StandardCharsets.ISO_8859_1)));
+                        Network.certificates(SmallFile.readPem(file)));
             } catch (IOException e) {
                 throw new StartException(
                         "network.ca-file: " + file + " cannot be read; check its path, permissions and size", e);

@@ -28,10 +28,13 @@ public record VaultConnection(Optional<VaultKeyService> client, MasterKeySource 
     private static SSLContext buildSslContext(Optional<Path> authorities) throws StartException {
         try {
             return new Network(Route.SDK_DEFAULT,
-                    authorities.isEmpty() ? List.of() : Network.certificates(SmallFile.readString(authorities.get())))
+                    authorities.isEmpty() ? List.of() : Network.certificates(SmallFile.readPem(authorities.get())))
                     .tls();
-        } catch (IOException | IllegalArgumentException e) {
-            throw new StartException("encryption.vault.ca must name a PEM file with certificates: " + e, e);
+        } catch (IOException e) {
+            throw new StartException("encryption.vault.ca must name a readable file: " + e.getMessage(), e);
+        } catch (IllegalArgumentException e) {
+            throw new StartException("encryption.vault.ca must name a PEM file with certificates: " + e.getMessage(),
+                    e);
         }
     }
 

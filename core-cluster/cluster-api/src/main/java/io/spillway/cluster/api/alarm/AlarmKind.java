@@ -172,7 +172,7 @@ public enum AlarmKind {
     // The second site.
     SITE(CRITICAL, "site $1", "/sites",
             "replication with site $1$N is behind: a failover would lose changes",
-            "Check the other site, and the network to it"),
+            "Check the other site, its release, and the network to it"),
     SITE_RESTORED(CRITICAL, "site $1, restored", "/sites",
             "this site was restored, and refuses writes because site $1$N may be newer",
             "Promote that site, or run spillway site remove here"),

@@ -26,6 +26,11 @@ public final class SmallFile {
         }
     }
 
+    /** Decodes any bytes, so that the PEM parser reports a binary or UTF-16 file, and skips comments in any encoding. */
+    public static String readPem(Path file) throws IOException {
+        return new String(readBytes(file), StandardCharsets.ISO_8859_1);
+    }
+
     /** Fails like {@link Files#readString}, and also for a file of more than 1 MiB. */
     public static String readString(Path file) throws IOException {
         return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(readBytes(file))).toString();

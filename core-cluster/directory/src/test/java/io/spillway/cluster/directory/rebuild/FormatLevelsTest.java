@@ -37,6 +37,7 @@ import io.spillway.cluster.directory.engine.member.DirectorySettings;
 import io.spillway.cluster.directory.engine.offline.DirectoryMigration;
 import io.spillway.cluster.directory.namespace.NamespaceRestore;
 import io.spillway.cluster.directory.namespace.NamespaceSchema;
+import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.policy.fact.Facts.ElapsedFact;
 import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.predicate.Relation;
@@ -88,6 +89,23 @@ class FormatLevelsTest extends RebuildScenario {
             assertThat(sql(bucketFile("old"), "PRAGMA user_version")).isEqualTo(24);
         }
 
+        directory = open("old");
+        assertThat(directory.levels().current()).isEqualTo(FormatLevel.V26);
+        assertThat(current(bucket, "a")).isPresent();
+    }
+
+    /** The namespace is migrated first, so this is what a crash leaves. */
+    @ParameterizedTest
+    @EnumSource(names = {"V23", "V24", "V25"})
+    void anInterruptedMigrationIsFinishedByTheNext(FormatLevel level) throws Exception {
+        put(bucket, "a");
+        closeAt(level);
+        Database.openMigrated(folder.resolve("old/directory.db"), NamespaceSchema.FORMAT).close();
+        assertThat(sql(bucketFile("old"), "PRAGMA user_version")).isLessThan(24);
+
+        new DirectoryMigration(folder.resolve("old")).run();
+
+        assertThat(sql(bucketFile("old"), "PRAGMA user_version")).isEqualTo(24);
         directory = open("old");
         assertThat(directory.levels().current()).isEqualTo(FormatLevel.V26);
         assertThat(current(bucket, "a")).isPresent();
