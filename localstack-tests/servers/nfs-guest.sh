@@ -4,7 +4,7 @@
 #   nfs-guest.sh SUITE                   builds the guest from the packages of a Debian suite, once
 #   nfs-guest.sh SUITE FOLDER [PATH...]  boots it; the guest sees FOLDER as /exchange, and each PATH read-only
 # The guest runs /exchange/1.sh, 2.sh and so on as they appear, and answers with N.out, N.err and then N.code. It has
-# an empty ext4 file system at /srv. It ends on SIGKILL, or after an hour at the latest. It needs root and mmdebstrap.
+# an empty ext4 file system at /srv. It ends on SIGKILL, or after an hour at the latest. It needs root, cc and mmdebstrap.
 set -euo pipefail
 suite=$1
 packages=user-mode-linux,nfs-kernel-server,kmod,iproute2,mount,procps,e2fsprogs,acl,attr
@@ -64,6 +64,7 @@ for ((number = 1; ; number++)); do
 done
 END
 chmod +x "$exchange/init"
+cc -std=c23 -O2 -Wall -Wextra -Werror -shared -fPIC -o "$exchange/uml-xstate.so" "$(dirname "$0")/uml-xstate.c"
 
 printf '%s\n' /usr /exchange "${@:3}" >"$exchange/paths"
 mkdir -p "$root/exchange" "$root/staging"
@@ -78,6 +79,7 @@ mount -t tmpfs tmpfs "$root/dev/shm"
 
 # The guest switches tasks through the host, which is several times faster on one core.
 core=$(grep Cpus_allowed_list /proc/self/status | grep -oE '[0-9]+$')
-exec timeout --signal=KILL 1h taskset -c "$core" chroot "$root" env TMPDIR=/dev/shm /usr/bin/linux.uml \
+exec timeout --signal=KILL 1h taskset -c "$core" chroot "$root" \
+    env TMPDIR=/dev/shm LD_PRELOAD=/exchange/uml-xstate.so /usr/bin/linux.uml \
     mem=3G seccomp=auto ubd0=/exchange/disk root=/dev/root rootfstype=hostfs rootflags=/ rw con=null con0=null,fd:1 \
     uml_dir=/dev/shm init=/exchange/init
