@@ -118,7 +118,7 @@ final class TargetEndpointIT {
                 .start(ApplianceProcess.Launch.on(data).of(Release.FORMAT_24.lib()))) {
             done(at(first, "target", "add", "cold"));
             done(at(second, "target", "add", "twin"));
-            done(CommandProcess.ofRelease(Release.FORMAT_24.lib(), "backup", "create", "--to", "cold", "--data", data));
+            done(CommandProcess.ofRelease(Release.FORMAT_24.lib(), "backup", "--to", "cold", "--data", data));
             assertThat(appliance.stop()).isZero();
         }
         try (RunningAppliance _ = serve()) {
