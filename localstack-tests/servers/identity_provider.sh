@@ -7,10 +7,11 @@ set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 port=$2
 work=$4
-programs=${XDG_CACHE_HOME:-$HOME/.cache}/spillway/$3-$(cat "$here"/oidc_provider/* | sha256sum | cut -c1-16)
+programs=${XDG_CACHE_HOME:-$HOME/.cache}/spillway/$3-$(cat "$0" "$here"/oidc_provider/* | sha256sum | cut -c1-16)
 
 install_ldap() {
-    apt-get -qq -o APT::Sandbox::User= download slapd libltdl7 libwrap0 libodbc2
+    # slapd needs exactly its own version of libldap, and the installed one may be older.
+    apt-get -qq -o APT::Sandbox::User= download slapd libldap-2.5-0 libltdl7 libwrap0 libodbc2
     for package in *.deb; do dpkg-deb -x "$package" .; done
 }
 
