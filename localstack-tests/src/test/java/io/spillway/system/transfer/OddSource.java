@@ -48,6 +48,8 @@ final class OddSource implements AutoCloseable {
         /** The parameter of the listing that leaves it out, unless it is asked for by name. */
         volatile String omittedBy = "none";
         volatile boolean listedByName = true;
+        /** A delete marker's key is shown only by a listing of versions that has a delimiter. */
+        volatile boolean marker;
 
         Version(String key, String text) {
             this.key = key;
@@ -110,10 +112,12 @@ final class OddSource implements AutoCloseable {
         String after = Stream.of("marker", "key-marker", "start-after").map(name -> query.getOrDefault(name, ""))
                 .collect(Collectors.joining());
         return versions.stream().filter(it -> it.key.startsWith(prefix) && it.key.compareTo(after) > 0)
+                .filter(it -> !current(it.key).marker || (all && query.containsKey("delimiter")))
                 .filter(it -> (all || it.equals(current(it.key)))
                         && ((it.listedByName && it.key.equals(prefix)) || !query.containsKey(it.omittedBy)))
                 .map(it -> "<%1$s><Key>%2$s</Key><VersionId>%3$s</VersionId><IsLatest>%4$b</IsLatest><LastModified>%5$s</LastModified><ETag>%6$s</ETag><Size>%7$d</Size></%1$s>"
-                        .formatted(all ? "Version" : "Contents", it.key, it.id, it.equals(current(it.key)),
+                        .formatted(it.marker ? "DeleteMarker" : all ? "Version" : "Contents", it.key, it.id,
+                                it.equals(current(it.key)),
                                 Operator.OLD.minusSeconds(versions.indexOf(it)), it.etag, it.body.get().length()))
                 .collect(Collectors.joining("", "<Listing>", "</Listing>"));
     }

@@ -105,6 +105,23 @@ class SpillwaySourceIT extends S3ImportContract {
     }
 
     @Test
+    void aDeletedKeyThatOnlyItsFolderListsIsNoLoss() throws Exception {
+        try (OddSource source = new OddSource()) {
+            source.versioned = true;
+            source.add("a", "shows that the listing is unreliable").omittedBy = "versions";
+            source.add("gone", "").marker = true;
+            source.add("gone", "old");
+
+            JsonNode job = operator.ask(source.command("deleted", "--wait"));
+
+            assertThat(operator.findings(job)).containsExactly("unlisted a", "unlisted gone");
+            assertThat(copy.listObjectVersions(request -> request.bucket("deleted").prefix("gone")))
+                    .satisfies(listing -> assertThat(listing.versions()).hasSize(1),
+                            listing -> assertThat(listing.deleteMarkers()).hasSize(1));
+        }
+    }
+
+    @Test
     void eachObjectIsVerifiedAsFarAsItCanBeAndABadOneIsNamed() throws Exception {
         try (OddSource source = new OddSource()) {
             source.add("a-damaged", "text").status = 503;

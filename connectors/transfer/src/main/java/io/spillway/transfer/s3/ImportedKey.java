@@ -157,8 +157,9 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.ListedKey listed, Tran
     }
 
     private void reportOmission(Tally tally) {
-        listed.omission().ifPresent(detail -> tally
-                .report(detail.isEmpty() || name.endsWith("/") ? Kind.UNLISTED : Kind.WITHHELD, name, detail));
+        listed.omission().ifPresent(omission -> tally.report(
+                omission.mayLackVersions() && !name.endsWith("/") ? Kind.WITHHELD : Kind.UNLISTED, name,
+                omission.detail()));
     }
 
     private void reportFindings(VersionMatch match, Tally tally) {

@@ -47,7 +47,15 @@ final class SourceKeys {
      * @param versions oldest first; one more than {@link S3Import#MAX_VERSIONS} at most
      * @param omission how the first listing fell short, if it did
      */
-    record ListedKey(List<SourceVersion> versions, Optional<String> omission, String cursor) {}
+    record ListedKey(List<SourceVersion> versions, Optional<Omission> omission, String cursor) {}
+
+    /** @param mayLackVersions whether no other listing has made up for it */
+    record Omission(String detail, boolean mayLackVersions) {
+        private static final Omission FOUND = new Omission("", false);
+        private static final Omission DELETED_KEY = new Omission("a deleted key", false);
+        private static final Omission UNKNOWN_HISTORY = new Omission(
+                "no listing of versions has its current one, so older ones may be missing", true);
+    }
 
     /** @param cursor of a key of an earlier instance, or a name below the prefix; empty for the beginning */
     SourceKeys(S3Source source, SourceProfile profile, String cursor, Instant now) {
@@ -109,9 +117,9 @@ final class SourceKeys {
         if (all.isEmpty() || (!endsWith(all, current)
                 && (!all.getLast().latest() || current.modified().isAfter(all.getLast().modified())))) {
             all.add(current);
-            return listed(all, Optional.of("no listing of versions has its current one, so older ones may be missing"));
+            return listed(all, Optional.of(Omission.UNKNOWN_HISTORY));
         }
-        return listed(all, Optional.of("").filter(_ -> old && !all.equals(versions)));
+        return listed(all, Optional.of(Omission.FOUND).filter(_ -> old && !all.equals(versions)));
     }
 
     private static boolean endsWith(List<SourceVersion> versions, SourceVersion current) {
@@ -119,7 +127,7 @@ final class SourceKeys {
         return !last.marker() && last.size() == current.size() && last.matchesEtag(current.etag());
     }
 
-    private ListedKey listed(List<SourceVersion> versions, Optional<String> omission) {
+    private ListedKey listed(List<SourceVersion> versions, Optional<Omission> omission) {
         return new ListedKey(versions, omission, firstAt + SEPARATOR + secondAt + SEPARATOR + unreliable);
     }
 
@@ -158,7 +166,7 @@ final class SourceKeys {
             }
             List<SourceVersion> versions = takeKey(folder);
             if (versions.getLast().marker() && !handedOut.contains(hash(versions.getLast().key()))) {
-                return Optional.of(listed(versions, Optional.of("a deleted key")));
+                return Optional.of(listed(versions, Optional.of(Omission.DELETED_KEY)));
             }
         }
         return Optional.empty();
