@@ -137,8 +137,12 @@ class SmbMountIT {
         // The server's own folder showed no security descriptors, so this file returns as a private one.
         sh("spillway bucket put-back $name " + address + " home --accept acl,owner-not-set --yes --wait");
         // For the same reason, the mount shows another mode than the copy has.
-        assertThat(guest.run("spillway bucket put-back taken /mnt/taken team --yes --wait").out())
-                .contains("team/photo (mode");
+        String putBack = "spillway bucket put-back taken /mnt/taken team --yes --wait";
+        assertThat(guest.run(putBack).out()).contains("team/photo (mode");
+        // Linux 6.1 briefly shows the new file with another status, so only a second put-back removes the note.
+        sh("umount /mnt/$name");
+        mount();
+        assertThat(guest.run(putBack).out()).contains("team/photo (mode");
 
         assertThat(listFiles()).containsExactlyInAnyOrder("warm", "contract", "home/diary", "team/photo");
         assertThat(sh("cat contract home/diary team/photo")).isEqualTo("signed\nthe home/diary\nthe team/photo\n");
