@@ -89,10 +89,16 @@ class ThreeNodesIT {
         nodes.awaitEqualFiles();
     }
 
-    private void awaitMore(Writers writers) throws Exception {
-        long enough = ledger.acknowledged() + SOME;
-        Poll.awaitThat(SOME + " acknowledged writes", PATIENCE,
-                () -> ledger.acknowledged() >= enough || !writers.ended().isEmpty());
+    private void awaitMore(Nodes nodes, Writers writers) throws Exception {
+        long before = ledger.acknowledged();
+        try {
+            Poll.awaitThat(SOME + " acknowledged writes", PATIENCE,
+                    () -> ledger.acknowledged() >= before + SOME || !writers.ended().isEmpty());
+        } catch (AssertionError e) {
+            throw new AssertionError("only %d writes were acknowledged; the nodes said:%n%s%n%s%n%s".formatted(
+                    ledger.acknowledged() - before, nodes.node(0).output(), nodes.node(1).output(),
+                    nodes.node(2).output()), e);
+        }
         assertThat(writers.ended()).as("errors of clients").isEmpty();
     }
 
@@ -102,12 +108,12 @@ class ThreeNodesIT {
         try (Bucket bucket = nodes.bucket(door, BUCKET);
                 NewKeys once = new NewKeys(nodes, door, "once-" + ledger.acknowledged());
                 Writers writers = Writers.start(Writers.Pace.CALM, ledger, bucket, random.nextLong())) {
-            awaitMore(writers);
+            awaitMore(nodes, writers);
             nodes.node(victim).kill();
-            awaitMore(writers);
+            awaitMore(nodes, writers);
             once.stop();
             nodes.restart(victim);
-            awaitMore(writers);
+            awaitMore(nodes, writers);
             assertThat(writers.stop()).allMatch(Writers.StoppedWithoutError.class::isInstance);
             once.audit();
         }
@@ -149,7 +155,7 @@ class ThreeNodesIT {
         try (NewKeys once = new NewKeys(nodes, door, "once-" + ledger.acknowledged())) {
             try (Bucket bucket = nodes.bucket(door, BUCKET);
                     Writers writers = Writers.start(Writers.Pace.CALM, ledger, bucket, random.nextLong())) {
-                awaitMore(writers);
+                awaitMore(nodes, writers);
                 fault.strike();
                 once.stop();
                 assertThat(writers.errors()).noneMatch(Writers.StoppedWithoutError.class::isInstance);
