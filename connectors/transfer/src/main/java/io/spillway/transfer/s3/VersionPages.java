@@ -9,9 +9,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedSet;
@@ -32,6 +34,8 @@ import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.S3Object;
+
+import static java.util.stream.Collectors.groupingBy;
 
 /** The source's listing: by key, and of each key the newest version first. */
 final class VersionPages {
@@ -170,7 +174,9 @@ final class VersionPages {
                         Objects.equals(marker.isLatest(), true), ""))
                 .toList();
         response.commonPrefixes().forEach(folder -> folders.accept(folder.prefix()));
-        page.addAll(merge(versions, markers, order.toString()));
+        // The key that may continue on the next page must come last.
+        merge(versions, markers, order.toString()).stream()
+                .sorted(Comparator.comparing(entry -> entry.key().equals(response.nextKeyMarker()))).forEach(page::add);
         more = Objects.equals(response.isTruncated(), true);
         afterKey = response.nextKeyMarker();
         String version = response.nextVersionIdMarker();
@@ -186,12 +192,29 @@ final class VersionPages {
     static List<SourceVersion> merge(List<SourceVersion> versions, List<SourceVersion> markers, String order) {
         boolean interleaved = order.length() == versions.size() + markers.size()
                 && (order.matches("V+D+V.*") || order.matches("D+V+D.*"));
+        if (interleaved) {
+            return zip(versions, markers, Optional.of(order));
+        }
+        // Lists that are not sorted by key would separate a marker from the versions that it hides.
+        Map<String, List<SourceVersion>> versionsByKey = versions.stream().collect(groupingBy(SourceVersion::key));
+        Map<String, List<SourceVersion>> markersByKey = markers.stream().collect(groupingBy(SourceVersion::key));
+        List<SourceVersion> merged = new ArrayList<>();
+        for (String key : zip(versions, markers, Optional.empty()).stream().map(SourceVersion::key).distinct()
+                .toList()) {
+            merged.addAll(zip(versionsByKey.getOrDefault(key, List.of()), markersByKey.getOrDefault(key, List.of()),
+                    Optional.empty()));
+        }
+        return merged;
+    }
+
+    private static List<SourceVersion> zip(List<SourceVersion> versions, List<SourceVersion> markers,
+            Optional<String> order) {
         List<SourceVersion> merged = new ArrayList<>();
         int v = 0;
         int m = 0;
         while (v < versions.size() && m < markers.size()) {
-            boolean markerFirst = interleaved
-                    ? order.charAt(v + m) == 'D'
+            boolean markerFirst = order.isPresent()
+                    ? order.get().charAt(v + m) == 'D'
                     : precedes(markers.get(m), versions.get(v));
             merged.add(markerFirst ? markers.get(m++) : versions.get(v++));
         }

@@ -28,6 +28,15 @@ class VersionPagesTest {
         assertThat(ids(VersionPages.merge(versions, markers, "DDVVV"))).containsExactly("v2", "d1", "v1", "d2", "v3");
     }
 
+    @Test
+    void aKeyKeepsItsEntriesTogetherWhereSeparateListsAreUnsorted() {
+        List<SourceVersion> versions = List.of(entry("photos/1", "v1", 1, false),
+                entry("photos-old/1", "v2", 1, false));
+        List<SourceVersion> markers = List.of(entry("photos/1", "d1", 2, true), entry("photos-old/1", "d2", 2, true));
+
+        assertThat(ids(VersionPages.merge(versions, markers, "VVDD"))).containsExactly("d1", "v1", "d2", "v2");
+    }
+
     private static SourceVersion entry(String key, String id, long second, boolean latest) {
         return new SourceVersion(key, Optional.of(id), Instant.ofEpochSecond(second), 0, "", id.startsWith("d"), latest,
                 "");
