@@ -61,6 +61,8 @@ final class RaftMember implements AutoCloseable {
     private final LogStateMachine machine;
     private final Lock appendLock = new ReentrantLock();
     private final AtomicLong heardCommit = new AtomicLong(-1);
+    /** Whether a candidate has activated this member, and no leader has called since. */
+    private volatile boolean activatedForVote;
 
     private RaftMember(Membership membership, LogFolder folder, RaftServer server,
             LogStateMachine machine) {
@@ -206,6 +208,7 @@ final class RaftMember implements AutoCloseable {
      * checks and appends their entries without one lock around both steps. Heartbeats do not wait for it.
      */
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
+        activatedForVote = false;
         request.getCommitInfosList().stream()
                 .filter(commit -> commit.getServer().getId().equals(request.getServerRequest().getRequestorId()))
                 .forEach(commit -> heardCommit.accumulateAndGet(commit.getCommitIndex(), Math::max));
@@ -241,9 +244,11 @@ final class RaftMember implements AutoCloseable {
 
     /**
      * Ratis lets a newcomer vote only after a leader's heartbeat. If the leader failed during the join, there may be no
-     * next leader without that vote. This heartbeat changes neither the term, the log nor the commit index.
+     * next leader without that vote. This heartbeat changes neither the term, the log nor the commit index. It
+     * starts the election timer, and until that fires, a member that knew no leader takes the candidate for it.
      */
     private void activate(RaftRpcRequestProto candidate, long term) throws IOException {
+        activatedForVote = true;
         RaftPeerId sender = leader().orElse(RaftPeerId.valueOf(candidate.getRequestorId()));
         AppendEntriesReplyProto _ = server.appendEntries(AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(candidate.toBuilder().setRequestorId(sender.toByteString())).setLeaderTerm(term)
@@ -311,11 +316,11 @@ final class RaftMember implements AutoCloseable {
      * Whether the group has admitted this member, and Ratis has not activated it. That lasts if the leader's appender
      * was restarted during the join: the new one marks every request as initializing. Or Ratis has activated it before
      * the entry that admits it arrived, and closed it at its first election timeout; the group may then lack its
-     * quorum. Opening the log again ends both.
+     * quorum. The same befalls a member that voted during its unfinished removal. Opening the log again ends all three.
      */
     boolean awaitsActivation() {
         try {
-            return hasLeft() && !machine.wasAdmitted()
+            return hasLeft() && (activatedForVote || !machine.wasAdmitted())
                     || division().getInfo().getLifeCycleState() == LifeCycle.State.STARTING
                             && folder.members().stream().anyMatch(peer -> peer.name().equals(id().toString()));
         } catch (IOException _) {

@@ -260,6 +260,29 @@ class GroupOfLogsTest {
         assertThat(joining.log.peers()).extracting(Peer::name).containsExactlyInAnyOrder("a", "b");
     }
 
+    /** The removal is only in this member's log, so a later leader may drop it. Ratis closes the member meanwhile. */
+    @Test
+    void aMemberThatHasVotedDuringItsUnfinishedRemovalStaysAvailable() throws Exception {
+        Node first = founder();
+        Node second = join("b", first);
+        Node leaving = join("c", first);
+        second.log.close();
+        second.log = null;
+        List<Peer> all = first.log.peers();
+        assertThatThrownBy(() -> first.log.changeMembers(all, List.of(first.peer(), second.peer())))
+                .isInstanceOf(IOException.class);
+        first.log.close();
+        first.log = null;
+        leaving.log.close();
+        leaving.open();
+        RaftMember restarted = leaving.log.member;
+
+        second.open();
+
+        await("Ratis to close the member", restarted::hasLeft);
+        await("the member to open again", () -> leaving.log.member != restarted);
+    }
+
     private static RaftPeerProto protoOf(Node node) {
         return RaftPeer.newBuilder().setId(node.peer().name()).setAddress(node.peer().address()).build()
                 .getRaftPeerProto();
