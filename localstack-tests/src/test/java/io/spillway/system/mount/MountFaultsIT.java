@@ -18,6 +18,7 @@ import io.spillway.system.command.CommandProcess;
 import io.spillway.system.transfer.ForeignTree;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -27,6 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 @Tag("faults")
+@Isolated("A child process of another test would sync the files that these tests hold open.")
 class MountFaultsIT extends MountScenario {
     @Test
     void randomOperationsOnFilesLargerThanTheCacheMatchALocalFileSystem() throws IOException {

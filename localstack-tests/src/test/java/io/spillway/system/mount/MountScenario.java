@@ -4,17 +4,18 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Random;
 
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.Bucket;
+import io.spillway.system.appliance.Poll;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** An appliance with a mounted bucket, shared by the tests of a class. */
 abstract class MountScenario {
@@ -72,13 +73,20 @@ abstract class MountScenario {
         assertThat(mounted.sh("cd " + name + describe)).isEqualTo(mounted.sh("cd " + folder.resolve(name) + describe));
     }
 
+    /** Another process writes, because each child that a test starts would close an inherited descriptor, and so sync. */
     static void loseConflict(int length) throws IOException {
         String name = "contested" + length;
-        OutputStream loser = Files.newOutputStream(mount.path(name));
-        loser.write(bytes(length));
-        bucket.put(name, bytes(7));
+        Path file = mount.path(name);
+        Process loser = new ProcessBuilder("env", "LC_ALL=C", "tee", file.toString())
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+        try (OutputStream input = loser.getOutputStream()) {
+            input.write(bytes(length));
+            input.flush();
+            Poll.awaitThat("the whole file", Duration.ofMinutes(2), () -> file.toFile().length() == length);
+            bucket.put(name, bytes(7));
+        }
 
-        assertThatThrownBy(loser::close).hasMessageContaining("Stale file handle");
+        assertThat(loser.errorReader().readAllAsString()).contains("Stale file handle");
         assertThat(Files.readAllBytes(mount.path(name))).isEqualTo(bytes(7));
         String copy = mount.sh("ls " + name + ".conflict-*");
         assertThat(bucket.read(copy).orElseThrow()).isEqualTo(bytes(length));
