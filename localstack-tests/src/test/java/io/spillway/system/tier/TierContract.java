@@ -444,7 +444,7 @@ abstract class TierContract extends TierScenario {
                 .isEqualTo(random(10_000, 61));
         CommandProcess shredded = answering("account shred duval-and-sons", "y", "duval-and-sons");
 
-        assertThat(shredded.out()).contains("is destroyed, here and in every target");
+        assertThat(shredded.out()).contains("is destroyed", "verdict: what the key encrypted is unreadable everywhere");
         assertThatExceptionOfType(S3Exception.class)
                 .isThrownBy(() -> lawyers.getObjectAsBytes(request -> request.bucket(PAPERS).key("paper-1")))
                 .withMessageContaining("destroyed").satisfies(e -> assertThat(e.statusCode()).isEqualTo(403));
