@@ -73,7 +73,7 @@ abstract class MountScenario {
         assertThat(mounted.sh("cd " + name + describe)).isEqualTo(mounted.sh("cd " + folder.resolve(name) + describe));
     }
 
-    /** Another process writes, because each child that a test starts would close an inherited descriptor, and so sync. */
+    /** Writes through tee, because a child process of this JVM would inherit the open file and sync it on closing it. */
     static void loseConflict(int length) throws IOException {
         String name = "contested" + length;
         Path file = mount.path(name);

@@ -49,7 +49,11 @@ final class SourceKeys {
      */
     record ListedKey(List<SourceVersion> versions, Optional<Omission> omission, String cursor) {}
 
-    /** @param mayLackVersions whether no other listing has made up for it */
+    /**
+     * Describes how the first listing fell short for a key.
+     *
+     * @param mayLackVersions whether the copy may lack versions, because no listing has shown the key's whole history
+     */
     record Omission(String detail, boolean mayLackVersions) {
         private static final Omission FOUND = new Omission("", false);
         private static final Omission DELETED_KEY = new Omission("a deleted key", false);

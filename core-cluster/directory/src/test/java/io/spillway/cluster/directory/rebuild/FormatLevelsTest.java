@@ -94,7 +94,7 @@ class FormatLevelsTest extends RebuildScenario {
         assertThat(current(bucket, "a")).isPresent();
     }
 
-    /** The namespace is migrated first, so this is what a crash leaves. */
+    /** A crash can leave a migrated namespace file beside bucket files of the old schema. */
     @ParameterizedTest
     @EnumSource(names = {"V23", "V24", "V25"})
     void anInterruptedMigrationIsFinishedByTheNext(FormatLevel level) throws Exception {

@@ -148,7 +148,7 @@ class GroupOfLogsTest {
         Node first = unopenedFounder();
         first.open();
         first.log.awaitCurrent(PATIENCE);
-        // It may answer reads a moment before it learns that it leads.
+        // The node may answer reads a moment before it reports itself as the leader.
         return leader();
     }
 
@@ -235,7 +235,7 @@ class GroupOfLogsTest {
         assertThat(joining.log.peers()).extracting(Peer::name).containsExactlyInAnyOrder("a", "b");
     }
 
-    /** The newcomer is one configuration behind. With the final one, the former leader needs the newcomer's vote. */
+    /** The joining member's Raft configuration is one step behind that of the crashed leader, which may need its vote. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aJoinThatTheLeadersCrashInterruptsEndsWithALeader(boolean isJointCommitted) throws Exception {
