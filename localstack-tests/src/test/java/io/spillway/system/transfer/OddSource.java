@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,6 +32,7 @@ final class OddSource implements AutoCloseable {
     volatile boolean versioned;
     /** With a name, the source also serves tags: one for each object that has the header of their count. */
     volatile String serverName = "";
+    volatile boolean servesAcls;
     /** The method or subresource of each request for an object. */
     final Queue<String> requests = new ConcurrentLinkedQueue<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -43,6 +45,8 @@ final class OddSource implements AutoCloseable {
         volatile Supplier<String> body;
         volatile String etag;
         volatile int status = 200;
+        /** So many requests for its ACL fail with 503, once the copying has begun. */
+        final AtomicInteger aclFailures = new AtomicInteger();
         /** A GET waits for this. */
         volatile CompletableFuture<Void> download = CompletableFuture.completedFuture(null);
         /** The parameter of the listing that leaves it out, unless it is asked for by name. */
@@ -93,6 +97,10 @@ final class OddSource implements AutoCloseable {
             send(exchange, 200, "<Tagging><TagSet>" + (current(key).headers.containsKey("x-amz-tagging-count")
                     ? "<Tag><Key>keep</Key><Value>yes</Value></Tag>"
                     : "") + "</TagSet></Tagging>");
+        } else if (servesAcls && query.containsKey("acl") && !key.isEmpty()) {
+            boolean fails = requests.contains("GET") && current(key).aclFailures.getAndDecrement() > 0;
+            send(exchange, fails ? 503 : 200,
+                    fails ? "<Error><Code>ServiceUnavailable</Code></Error>" : "<AccessControlPolicy/>");
         } else if (query.containsKey("versioning")) {
             send(exchange, 200, "<VersioningConfiguration>" + (versioned ? "<Status>Enabled</Status>" : "")
                     + "</VersioningConfiguration>");

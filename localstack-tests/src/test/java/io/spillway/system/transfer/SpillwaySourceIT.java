@@ -122,6 +122,19 @@ class SpillwaySourceIT extends S3ImportContract {
     }
 
     @Test
+    void anAclThatIsUnavailableForAMomentIsNoLoss() throws Exception {
+        try (OddSource source = new OddSource()) {
+            source.servesAcls = true;
+            source.add("a", "text");
+            AtomicInteger failures = source.add("b", "text").aclFailures;
+            failures.set(4); // These outlast the SDK's own retries.
+
+            assertThat(operator.findings(operator.ask(source.command("acl-outage", "--wait")))).isEmpty();
+            assertThat(failures).hasNegativeValue();
+        }
+    }
+
+    @Test
     void eachObjectIsVerifiedAsFarAsItCanBeAndABadOneIsNamed() throws Exception {
         try (OddSource source = new OddSource()) {
             source.add("a-damaged", "text").status = 503;

@@ -386,7 +386,8 @@ public final class S3Source implements AutoCloseable {
         return Optional.empty();
     }
 
-    private <T> T call(Supplier<T> call) throws TransferException, ObjectFailure {
+    /** Sends a request for one object, and repeats it while the failure may be temporary. */
+    <T> T call(Supplier<T> call) throws TransferException, ObjectFailure {
         try {
             return retries.send(call);
         } catch (SdkException e) {

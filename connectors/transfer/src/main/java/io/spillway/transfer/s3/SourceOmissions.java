@@ -59,7 +59,9 @@ final class SourceOmissions {
             withheld.add(Withheld.TAGS);
         }
         try {
-            List<String> grants = acls ? source.limiter().sendMetadataRequest(() -> grants(version)) : List.of();
+            List<String> grants = acls
+                    ? source.limiter().sendMetadataRequest(() -> source.call(() -> grants(version)))
+                    : List.of();
             if (!grants.isEmpty()) {
                 report(tally, Kind.ACL, name, String.join(", ", grants));
             }
@@ -78,7 +80,7 @@ final class SourceOmissions {
     }
 
     /** Returns the ACL's grants to anyone but the owner. */
-    private List<String> grants(SourceVersion version) throws ObjectFailure {
+    private List<String> grants(SourceVersion version) {
         try {
             var acl = source.client().getObjectAcl(request -> request.bucket(source.location().bucket())
                     .key(version.key())
@@ -92,7 +94,7 @@ final class SourceOmissions {
                     .toList();
         } catch (SdkException e) {
             if (!S3Failures.isUnsupported(e)) {
-                throw new ObjectFailure(Kind.WITHHELD, S3Failures.code(e));
+                throw e;
             }
             acls = false;
             return List.of();
