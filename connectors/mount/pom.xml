@@ -10,6 +10,7 @@
   <artifactId>mount</artifactId>
   <name>Spillway: file system</name>
   <dependencies>
+    <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>line</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>transfer</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.account.CredentialsException;
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.demo.Children.ChildProcess;
 import org.jspecify.annotations.Nullable;
 
@@ -142,7 +143,7 @@ final class ApplianceChild implements AutoCloseable {
             }
             return serving;
         } catch (IOException e) {
-            throw new DemoException("the appliance could not be started: " + e, e);
+            throw new DemoException("the appliance could not be started: " + FileErrors.describe(e), e);
         }
     }
 

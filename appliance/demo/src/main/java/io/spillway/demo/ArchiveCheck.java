@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 
 import io.spillway.admin.TransferAnswer.Volume;
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.demo.ObjectReader.MissingObjectException;
 import io.spillway.demo.ObjectReader.ObjectName;
@@ -151,7 +152,7 @@ record ArchiveCheck(S3Connection s3, SourceTree source, Narration narration, lon
                 throw new DemoException(object.getKey() + " differs from its source file");
             }
         } catch (MissingObjectException | IOException e) {
-            throw new DemoException(object.getKey() + " cannot be compared: " + e, e);
+            throw new DemoException(object.getKey() + " cannot be compared: " + FileErrors.describe(e), e);
         }
     }
 }

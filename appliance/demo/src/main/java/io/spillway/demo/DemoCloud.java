@@ -34,6 +34,7 @@ import io.spillway.cloud.s3.S3CloudStore;
 import io.spillway.cloud.s3.S3CloudStore.S3Credentials;
 import io.spillway.cloud.s3.S3Settings;
 import io.spillway.cloud.s3.S3Target;
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.demo.Children.ChildProcess;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -121,7 +122,7 @@ final class DemoCloud {
             credentials.forEach((name, value) -> lines.add(name + " = " + value));
             Files.write(file, lines);
         } catch (IOException e) {
-            throw new DemoException("the file " + file + " could not be written: " + e, e);
+            throw new DemoException("the file " + file + " could not be written: " + FileErrors.describe(e), e);
         }
         return new DemoCloud(type, List.of(Map.entry("bucket", BUCKET), Map.entry("endpoint", endpoint),
                 Map.entry("credentials", file)), credentials, () -> sumListedBytes(store));
@@ -185,7 +186,7 @@ final class DemoCloud {
             // See docs/internals/formats/directory-target.md for the suffix.
             return new SourceTree(folder).sumFileSizes(file -> file.toString().endsWith(".object"));
         } catch (IOException e) {
-            throw new DemoException("the folder " + folder + " cannot be read: " + e, e);
+            throw new DemoException("the folder " + folder + " cannot be read: " + FileErrors.describe(e), e);
         }
     }
 
@@ -244,7 +245,7 @@ final class DemoCloud {
                 }
                 return new Server(endpoint, findAddressLine(log, endpoint).orElse(""));
             } catch (IOException e) {
-                throw new DemoException(name + " could not be started: " + e, e);
+                throw new DemoException(name + " could not be started: " + FileErrors.describe(e), e);
             }
         }
 

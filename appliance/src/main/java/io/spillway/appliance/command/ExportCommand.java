@@ -13,6 +13,7 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.call.TransferCalls;
 import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cli.common.MomentConverter;
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.verdict.CopyClaims;
 import io.spillway.share.smb.SmbAddress;
 import io.spillway.transfer.folder.AllowedFolders;
@@ -69,7 +70,8 @@ final class ExportCommand extends ConsoleCommand implements Callable<Integer> {
                 request.put("created", !Files.exists(Path.of(destination)));
                 transfer.nameLocalFolder(request, "folder", Files.createDirectories(Path.of(destination)));
             } catch (IOException | InvalidPathException e) {
-                throw new RefusedException("the folder " + destination + " cannot be created: " + e);
+                throw new RefusedException(
+                        "the folder " + destination + " cannot be created: " + FileErrors.describe(e));
             }
         }
         return transfer.run(CopyClaims.EXPORTED, TransferCalls::planExport, request, err());

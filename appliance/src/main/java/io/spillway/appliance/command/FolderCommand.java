@@ -17,6 +17,7 @@ import io.spillway.cli.common.ApplianceOptions;
 import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.text.TextTable;
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.transfer.folder.FolderList;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -63,7 +64,7 @@ final class FolderCommand extends ConsoleCommand {
                 list.write(folders);
                 return changed;
             } catch (IOException e) {
-                throw new RefusedException(list.file() + " cannot be changed: " + e);
+                throw new RefusedException(list.file() + " cannot be changed: " + FileErrors.reason(e));
             }
         }
     }

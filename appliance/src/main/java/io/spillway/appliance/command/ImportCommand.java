@@ -10,6 +10,7 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.call.TransferCalls;
 import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cluster.api.account.CredentialsFile;
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.text.SmallFile;
 import io.spillway.cluster.api.verdict.CopyClaims;
 import picocli.CommandLine.Command;
@@ -103,7 +104,7 @@ final class ImportCommand extends ConsoleCommand implements Callable<Integer> {
                 request.put("sourceCa", SmallFile.readString(authorities.get()));
             }
         } catch (IOException e) {
-            throw new RefusedException("--source-ca " + authorities.get() + " cannot be read: " + e);
+            throw new RefusedException("--source-ca " + authorities.get() + " cannot be read: " + FileErrors.reason(e));
         }
         if (!source.startsWith("s3://") && transfer.isLocal()) {
             transfer.nameSourceFolder(request, source, "name a folder, or s3://BUCKET");

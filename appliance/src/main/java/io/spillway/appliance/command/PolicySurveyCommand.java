@@ -25,6 +25,7 @@ import io.spillway.cli.common.RateConverter;
 import io.spillway.cli.survey.SurveyText;
 import io.spillway.cli.text.Progress;
 import io.spillway.cli.tiering.PolicyCommand.PolicyFile;
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.verdict.CommandClaims;
 import io.spillway.dashboard.offload.SurveyPage;
@@ -33,7 +34,6 @@ import io.spillway.share.smb.SmbAddress;
 import io.spillway.share.smb.SmbTree;
 import io.spillway.tiering.cost.price.BillRequest;
 import io.spillway.transfer.TransferException;
-import io.spillway.transfer.folder.Posix;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -160,7 +160,7 @@ final class PolicySurveyCommand extends ConsoleCommand implements Callable<Integ
         try {
             Files.writeString(file, text, options);
         } catch (IOException e) {
-            throw new RefusedException("cannot write " + file + " (" + Posix.reason(e) + ")");
+            throw new RefusedException("cannot write " + file + " (" + FileErrors.reason(e) + ")");
         }
         answer.printNotice("Wrote " + file + ".");
     }

@@ -18,9 +18,9 @@ import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.common.MomentConverter;
 import io.spillway.cli.text.Paragraph;
 import io.spillway.cli.text.TextTable;
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.text.PrintableWriter;
 import io.spillway.dashboard.protect.RecoveryPages;
-import io.spillway.transfer.folder.Posix;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -48,7 +48,7 @@ final class RecoveryReportCommand extends ClientCommand {
                 Files.writeString(html.get(), RecoveryPages.renderFile(report));
             } catch (IOException e) {
                 throw new RefusedException(
-                        html.get() + " cannot be written (" + Posix.reason(e) + "); name another file");
+                        html.get() + " cannot be written (" + FileErrors.reason(e) + "); name another file");
             }
         }
         answer.print(AdminClient.write(report),

@@ -17,8 +17,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.file.FileTrees;
-import io.spillway.transfer.folder.Posix;
 
 /**
  * A private folder for one command, which holds metadata and keys. It is deleted when the command ends or is
@@ -57,7 +57,7 @@ final class ScratchFolder implements AutoCloseable {
             created.deleteAbandoned(parent.toRealPath());
             return created;
         } catch (IOException e) {
-            throw new RefusedException("no scratch folder can be created in " + parent + " (" + Posix.reason(e)
+            throw new RefusedException("no scratch folder can be created in " + parent + " (" + FileErrors.reason(e)
                     + "); name a writable folder with --scratch");
         }
     }

@@ -36,6 +36,7 @@ import io.spillway.cli.common.Waiting;
 import io.spillway.cli.job.TransferText;
 import io.spillway.cli.job.TransferWatch;
 import io.spillway.cli.tiering.PolicyCommand;
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.verdict.Claim;
 import io.spillway.keys.MasterKey;
@@ -140,7 +141,7 @@ sealed class TransferOptions {
                 nameLocalFolder(request, "source", folder);
             }
         } catch (IOException | InvalidPathException e) {
-            throw new RefusedException("the folder " + source + " cannot be read: " + e);
+            throw new RefusedException("the folder " + source + " cannot be read: " + FileErrors.reason(e));
         }
     }
 

@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import io.spillway.admin.SurveyAnswer;
 import io.spillway.admin.SurveyAnswer.Group;
 import io.spillway.admin.SurveyAnswer.Scenario;
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.check.CheckResult;
@@ -31,7 +32,6 @@ import io.spillway.share.survey.SurveyedTree;
 import io.spillway.tiering.TierException;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferException.Refused;
-import io.spillway.transfer.folder.Posix;
 
 /** Validates a survey's request, walks the share and prices what is due. */
 public final class Surveyor {
@@ -87,7 +87,7 @@ public final class Surveyor {
         try {
             return survey(SurveyedTree.of(folder, excludes, ownFolders), progress);
         } catch (IOException e) {
-            throw new Refused("cannot read the folder " + folder + " (" + Posix.reason(e)
+            throw new Refused("cannot read the folder " + folder + " (" + FileErrors.reason(e)
                     + "); check that the share is mounted, and that this user may read it");
         }
     }

@@ -41,6 +41,7 @@ import io.spillway.cluster.account.UsageCounter;
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.restore.RemoteRemains;
 import io.spillway.cluster.api.schedule.PeriodicTask;
@@ -170,7 +171,9 @@ public final class Appliance implements AutoCloseable {
                 case DataDirectoryException e -> throw e;
                 case CredentialsException e -> throw e;
                 case IOException e -> throw new StartException(
-                        "the data directory " + configuration.node().data() + " cannot be used: " + e, e);
+                        "the data directory " + configuration.node().data() + " cannot be used: "
+                                + FileErrors.describe(e),
+                        e);
                 case RuntimeException e -> throw e;
                 default -> throw wrapped;
             }

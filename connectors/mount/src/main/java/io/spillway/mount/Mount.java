@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.mount.file.BlockCache;
 import io.spillway.mount.file.OpenFiles;
 import io.spillway.mount.s3.Bucket;
@@ -76,7 +77,9 @@ public final class Mount {
         } catch (IOException e) {
             // A killed mount stays attached, and fails every call with ENOTCONN.
             if (!String.valueOf(e.getMessage()).contains("not connected") || !detach()) {
-                throw new IOException("the mount point " + folder + " must be a folder that you can read: " + e, e);
+                throw new IOException(
+                        "the mount point " + folder + " must be a folder that you can read: " + FileErrors.reason(e),
+                        e);
             }
         }
     }

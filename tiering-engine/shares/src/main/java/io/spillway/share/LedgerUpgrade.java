@@ -7,6 +7,7 @@ import java.util.function.BooleanSupplier;
 
 import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.cluster.api.alarm.AlarmKind;
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.format.FormatFeature;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.engine.port.RegistryDirectory;
@@ -15,7 +16,6 @@ import io.spillway.line.pace.Ticker;
 import io.spillway.share.free.FreeJobs;
 import io.spillway.share.free.FreedSpace;
 import io.spillway.share.free.LedgerMigration;
-import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.job.TransferJobs;
 
 /** Migrates each share that format 26 freed, once the cluster has level 27. An alarm lasts until that has succeeded. */
@@ -47,7 +47,7 @@ public record LedgerUpgrade(TransferJobs transfers, FreeJobs jobs, RegistryDirec
                 }
             }
         } catch (IOException e) {
-            return Optional.of("its notes cannot be read: " + Posix.reason(e));
+            return Optional.of("its notes cannot be read: " + FileErrors.reason(e));
         }
         return LedgerMigration.isDone(jobs, share) || share.freed().objects() == 0
                 ? Optional.empty()

@@ -25,6 +25,7 @@ import io.spillway.admin.call.ResourceCalls;
 import io.spillway.admin.call.TargetCalls;
 import io.spillway.admin.call.WebhookCalls;
 import io.spillway.cli.common.Confirmation;
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.policy.scope.Scope;
@@ -96,7 +97,7 @@ final class ConfigPlan {
         try {
             return folder.read();
         } catch (IOException e) {
-            throw new RefusedException(folder.root() + " cannot be read: " + e);
+            throw new RefusedException(folder.root() + " cannot be read: " + FileErrors.describe(e));
         }
     }
 

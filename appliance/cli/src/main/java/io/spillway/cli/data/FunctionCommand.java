@@ -28,6 +28,7 @@ import io.spillway.cli.common.Confirmation;
 import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.common.Waiting;
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.verdict.CommandClaims;
@@ -210,7 +211,8 @@ public final class FunctionCommand extends ConsoleCommand {
         try {
             Files.write(file, output);
         } catch (IOException e) {
-            throw new ParameterException(spec.commandLine(), "--output " + file + " cannot be written: " + e, e);
+            throw new ParameterException(spec.commandLine(),
+                    "--output " + file + " cannot be written: " + FileErrors.reason(e), e);
         }
     }
 

@@ -14,6 +14,7 @@ import io.spillway.cloud.api.network.Network;
 import io.spillway.cloud.api.provider.TargetProvider;
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.CredentialsFile;
+import io.spillway.cluster.api.file.FileErrors;
 import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -151,7 +152,7 @@ public final class TargetOptions {
             return Network
                     .pem(Network.certificates(new String(in.readNBytes(MAX_CA_BYTES), StandardCharsets.UTF_8)));
         } catch (IOException e) {
-            throw new CredentialsException("--ca " + file + " cannot be read: " + e, e);
+            throw new CredentialsException("--ca " + file + " cannot be read: " + FileErrors.reason(e), e);
         } catch (IllegalArgumentException e) {
             throw new CredentialsException("--ca " + file + ": " + e.getMessage(), e);
         }

@@ -14,6 +14,7 @@ import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.CredentialsFile.IniFile;
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.text.SmallFile;
 import io.spillway.cluster.datadirectory.PrivateFile;
@@ -62,7 +63,8 @@ public final class RootCredentials {
         try {
             return Files.getLastModifiedTime(file).toInstant();
         } catch (IOException e) {
-            throw new CredentialsException("the credentials file " + file + " cannot be read: " + e, e);
+            throw new CredentialsException("the credentials file " + file + " cannot be read: " + FileErrors.reason(e),
+                    e);
         }
     }
 
@@ -85,7 +87,8 @@ public final class RootCredentials {
         } catch (NoSuchFileException _) {
             return Optional.empty();
         } catch (IOException e) {
-            throw new CredentialsException("the credentials file " + file + " cannot be read: " + e, e);
+            throw new CredentialsException("the credentials file " + file + " cannot be read: " + FileErrors.reason(e),
+                    e);
         }
     }
 
@@ -97,7 +100,8 @@ public final class RootCredentials {
                     aws_secret_access_key = %s
                     """.formatted(key.id(), key.secret().reveal()));
         } catch (IOException e) {
-            throw new CredentialsException("the credentials file " + file + " cannot be written: " + e, e);
+            throw new CredentialsException(
+                    "the credentials file " + file + " cannot be written: " + FileErrors.reason(e), e);
         }
     }
 

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.configuration.HostPort;
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.chunk.DirectoryChunkVolume;
 import io.spillway.cluster.datadirectory.DataDirectory;
@@ -191,7 +192,7 @@ public final class Doctor {
             }
             testWrite(name, folder);
         } catch (IOException e) {
-            recordProblem(Severity.FAILURE, name + " cannot be used: " + e,
+            recordProblem(Severity.FAILURE, name + " cannot be used: " + FileErrors.describe(e),
                     "look at the disk and its mount (dmesg), and at who owns the folder");
         }
     }

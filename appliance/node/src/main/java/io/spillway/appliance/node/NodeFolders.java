@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 import io.spillway.appliance.configuration.NodeConfiguration;
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.chunk.ChunkException;
@@ -60,7 +61,8 @@ public final class NodeFolders {
             }
             return new Initialised(identity, made);
         } catch (IOException e) {
-            throw new StartException("the data directory " + configuration.data() + " cannot be released: " + e, e);
+            throw new StartException(
+                    "the data directory " + configuration.data() + " cannot be released: " + FileErrors.describe(e), e);
         }
     }
 
@@ -87,7 +89,8 @@ public final class NodeFolders {
             joining.saveTo(configuration.data());
             directory.complete();
         } catch (IOException e) {
-            throw new StartException("the data directory " + configuration.data() + " cannot be created: " + e, e);
+            throw new StartException(
+                    "the data directory " + configuration.data() + " cannot be created: " + FileErrors.describe(e), e);
         }
     }
 

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.BitSet;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.mount.s3.Errno;
 import io.spillway.mount.s3.ErrnoException;
 /**
@@ -27,7 +28,9 @@ public final class BlockCache {
             file = FileChannel.open(Files.createTempFile(Files.createDirectories(folder), "spillway-mount", ".cache"),
                     StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
         } catch (IOException e) {
-            throw new IOException("cannot create the cache in " + folder + "; choose another folder with --cache: " + e,
+            throw new IOException(
+                    "cannot create the cache in " + folder + "; choose another folder with --cache: "
+                            + FileErrors.describe(e),
                     e);
         }
         slots = Math.clamp(bytes / BLOCK, 1, Integer.MAX_VALUE);

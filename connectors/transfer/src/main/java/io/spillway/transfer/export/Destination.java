@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -96,7 +97,7 @@ final class Destination {
 
     static TransferException failure(Path root, IOException cause) {
         return new TransferException.Unreachable(
-                "the folder " + FileNames.text(root) + " fails: " + Posix.reason(cause));
+                "the folder " + FileNames.text(root) + " fails: " + FileErrors.reason(cause));
     }
 
     boolean isSmbMount() {

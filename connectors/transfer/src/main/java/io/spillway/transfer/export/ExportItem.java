@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectContent;
@@ -23,7 +24,6 @@ import io.spillway.transfer.Transfer.Item;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferRequest.Option;
 import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.folder.SourceFile;
 
 /** Plans, writes and compares the file of one object in a {@link FolderExport}. */
@@ -167,7 +167,7 @@ final class ExportItem implements Item {
                     reportArchived(tally);
                 }
             } catch (IOException e) {
-                tally.report(Kind.UNWRITABLE, name, Posix.reason(e));
+                tally.report(Kind.UNWRITABLE, name, FileErrors.reason(e));
             }
         }
     }
@@ -221,7 +221,7 @@ final class ExportItem implements Item {
                 throw new TransferException.Unreachable(
                         "the disk of " + export.folder.path() + " is full; make space there");
             }
-            tally.report(Kind.UNWRITABLE, name, Posix.reason(e));
+            tally.report(Kind.UNWRITABLE, name, FileErrors.reason(e));
         }
     }
 
@@ -316,7 +316,7 @@ final class ExportItem implements Item {
                 tally.report(Kind.DIFFERENT, name, difference.orElse("contents"));
             }
         } catch (IOException e) {
-            tally.report(Kind.MISSING, name, Posix.reason(e));
+            tally.report(Kind.MISSING, name, FileErrors.reason(e));
         } catch (ObjectStoreException e) {
             reportUnreadable(e, tally);
         }

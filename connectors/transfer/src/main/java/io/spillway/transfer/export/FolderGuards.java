@@ -13,11 +13,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.folder.TopFolder;
 
 /**
@@ -118,7 +118,7 @@ final class FolderGuards {
                     narrow(guard);
                 } catch (FileSystemException e) {
                     throw new IOException(FileNames.text(guard.folder) + " admits users whom the source kept out, and"
-                            + " cannot be narrowed (" + Posix.reason(e) + "); export to a new folder", e);
+                            + " cannot be narrowed (" + FileErrors.reason(e) + "); export to a new folder", e);
                 }
                 remember(guard);
             }

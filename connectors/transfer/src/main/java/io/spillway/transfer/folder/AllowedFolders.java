@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.line.timeout.CallTimeout;
 import io.spillway.line.timeout.FolderWatch;
 import io.spillway.transfer.ShareNames;
@@ -71,7 +72,7 @@ public record AllowedFolders(String setting, Supplier<List<Path>> roots, Supplie
             }
             return new Folder(FileNames.text(path), inode, granted.isPresent());
         } catch (IOException e) {
-            throw new Refused("the appliance cannot open the folder " + text + " (" + Posix.reason(e)
+            throw new Refused("the appliance cannot open the folder " + text + " (" + FileErrors.reason(e)
                     + "); it must exist on the leader, and the user and sandbox of the service must have access to it");
         }
     }
@@ -86,7 +87,8 @@ public record AllowedFolders(String setting, Supplier<List<Path>> roots, Supplie
                     Files.createDirectories(path);
                     return missing;
                 } catch (IOException e) {
-                    throw new Refused("the appliance cannot create the folder " + text + " (" + Posix.reason(e) + ")");
+                    throw new Refused(
+                            "the appliance cannot create the folder " + text + " (" + FileErrors.reason(e) + ")");
                 }
             });
         }
@@ -138,7 +140,7 @@ public record AllowedFolders(String setting, Supplier<List<Path>> roots, Supplie
             }
             trouble = "it is not the folder that was planned";
         } catch (IOException e) {
-            trouble = Posix.reason(e);
+            trouble = FileErrors.reason(e);
         }
         throw new TransferException.Unreachable("the leader cannot use " + folder.path() + " (" + trouble
                 + "); mount it again, or repeat the command, which copies only what is missing");

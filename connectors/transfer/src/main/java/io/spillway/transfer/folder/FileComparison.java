@@ -6,6 +6,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.Set;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.BatchReads;
@@ -162,7 +163,7 @@ final class FileComparison {
         try {
             attribute = readAttributes().findDifference(file, object);
         } catch (IOException e) {
-            return Optional.of("its ACL and extended attributes cannot be read: " + Posix.reason(e));
+            return Optional.of("its ACL and extended attributes cannot be read: " + FileErrors.reason(e));
         }
         return attribute.or(() -> object.modified().isAfter(lastModified(file))
                 ? Optional.of("last-modified time")

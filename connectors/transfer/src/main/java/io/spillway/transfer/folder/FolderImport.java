@@ -9,6 +9,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ImportedAttributes;
 import io.spillway.cluster.api.object.ObjectFilters;
@@ -147,7 +148,7 @@ public final class FolderImport implements Transfer {
     }
 
     private String unreadable(IOException e) {
-        return "the appliance cannot read the folder " + request.source() + " (" + Posix.reason(e)
+        return "the appliance cannot read the folder " + request.source() + " (" + FileErrors.reason(e)
                 + "); give the user of the service read access to it";
     }
 

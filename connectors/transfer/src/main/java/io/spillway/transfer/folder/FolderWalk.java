@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.line.Parallel;
 import io.spillway.transfer.Excludes;
@@ -112,7 +113,7 @@ public final class FolderWalk {
                     } catch (IOException e) {
                         steps.pop();
                         return Optional.of(failure(level.prefix + level.last, new IOException(
-                                "the folder could not be read past this name: " + Posix.reason(e), e)));
+                                "the folder could not be read past this name: " + FileErrors.reason(e), e)));
                     }
                 }
                 case Step _ -> examineWindow();
@@ -235,7 +236,7 @@ public final class FolderWalk {
     private static Entry failure(String name, IOException e) {
         return e instanceof NoSuchFileException
                 ? new Entry.LeftOut(name, Kind.VANISHED, "")
-                : new Entry.LeftOut(name, Kind.UNREADABLE, Posix.reason(e));
+                : new Entry.LeftOut(name, Kind.UNREADABLE, FileErrors.reason(e));
     }
 
     /** Iterates over one folder, holding no file descriptor between batches. */

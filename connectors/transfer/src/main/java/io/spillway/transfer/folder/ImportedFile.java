@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.imports.DirectObject;
 import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -243,7 +244,7 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
                 comparison.forgetWalk();
                 comparison.reloadObject();
             } catch (FileTree.InUseException e) {
-                tally.report(Kind.UNSTABLE, name(), Posix.reason(e));
+                tally.report(Kind.UNSTABLE, name(), FileErrors.reason(e));
                 return;
             } catch (DirectObject.TooLargeException e) {
                 tally.report(Kind.TOO_LARGE, name(), String.valueOf(e.getMessage()));
@@ -254,7 +255,7 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
             } catch (IOException e) {
                 job.requireMounted();
                 tally.report(e instanceof NoSuchFileException ? Kind.VANISHED : Kind.UNREADABLE, name(),
-                        Posix.reason(e));
+                        FileErrors.reason(e));
                 return;
             }
         }
@@ -317,7 +318,7 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
             }
         } catch (IOException e) {
             job.requireMounted();
-            difference = Optional.of("contents cannot be compared: " + Posix.reason(e));
+            difference = Optional.of("contents cannot be compared: " + FileErrors.reason(e));
         }
         tally.add(difference.isEmpty() ? Count.IDENTICAL : Count.DIFFERENT, file.length());
         if (difference.isPresent()) {
@@ -357,7 +358,7 @@ final class ImportedFile implements Transfer.Item, DirectImport.Source {
         } catch (NoSuchFileException _) {
             // The file was deleted, so there is nothing to report.
         } catch (IOException e) {
-            tally.report(Kind.UNREADABLE, name(), "ACL and extended attributes: " + Posix.reason(e));
+            tally.report(Kind.UNREADABLE, name(), "ACL and extended attributes: " + FileErrors.reason(e));
         }
     }
 

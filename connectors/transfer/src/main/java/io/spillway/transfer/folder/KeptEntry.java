@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.transfer.Finding.Kind;
 import io.spillway.transfer.ItemBatch;
@@ -43,7 +44,7 @@ record KeptEntry(FolderImport job, Entry.Found entry, Optional<Tally.Effect> off
         } catch (IOException e) {
             job.requireMounted();
             if (!(e instanceof NoSuchFileException)) {
-                tally.report(Kind.DIFFERENT, name(), "it cannot be examined: " + Posix.reason(e));
+                tally.report(Kind.DIFFERENT, name(), "it cannot be examined: " + FileErrors.reason(e));
             }
         }
         return Optional.empty();

@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.transfer.Excludes;
 import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.TransferException;
@@ -110,7 +111,7 @@ public final class Mounts {
         try {
             return Files.isReadable(table) ? Files.readString(table, StandardCharsets.ISO_8859_1) : "";
         } catch (IOException e) {
-            throw new TransferException.Unreachable(table + " cannot be read: " + Posix.reason(e));
+            throw new TransferException.Unreachable(table + " cannot be read: " + FileErrors.reason(e));
         }
     }
 

@@ -6,10 +6,7 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 
@@ -230,16 +227,5 @@ public final class Posix {
             call(arena, file,
                     state -> (int) FCHOWNAT.invokeExact(state, AT_FDCWD, name, uid, gid, followOnlyHandle(file)));
         }
-    }
-
-    /** The cause of a failure, without the path. */
-    public static String reason(IOException e) {
-        return switch (e) {
-            case AccessDeniedException _ -> "Permission denied";
-            case NoSuchFileException _ -> "No such file or directory";
-            case FileSystemException other when other.getReason() != null -> other.getReason();
-            case FileSystemException other -> other.getClass().getSimpleName();
-            default -> String.valueOf(e.getMessage());
-        };
     }
 }

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Phaser;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.location.Location.ChunkId;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
@@ -88,7 +89,8 @@ public final class DirectoryChunkVolume implements ChunkVolume {
             AttributeProbe.run(root, folders.probePath(), disk);
             VolumeIdentityFile.write(disk, root, identity);
         } catch (IOException e) {
-            throw new ChunkException.VolumeRefused("cannot create a volume at " + root + ": " + e, e);
+            throw new ChunkException.VolumeRefused("cannot create a volume at " + root + ": " + FileErrors.describe(e),
+                    e);
         }
     }
 
@@ -236,7 +238,9 @@ public final class DirectoryChunkVolume implements ChunkVolume {
         } catch (NoSuchFileException _) {
             return new VolumeStatus(id, new VolumeStatus.State.Fenced("it is no longer mounted at " + root), 0, 0);
         } catch (IOException e) {
-            return new VolumeStatus(id, new VolumeStatus.State.Fenced("its file system is not responding: " + e), 0, 0);
+            return new VolumeStatus(id,
+                    new VolumeStatus.State.Fenced("its file system is not responding: " + FileErrors.describe(e)), 0,
+                    0);
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.Base64;
 
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.text.SmallFile;
 
 /** The token of the administration API, in {@code admin-token} of the data directory. */
@@ -26,7 +27,7 @@ public final class AdminToken {
                 PrivateFile.write(file, generate(random, TOKEN_BYTES) + "\n");
             }
         } catch (IOException e) {
-            throw new CredentialsException("the token file " + file + " cannot be written: " + e, e);
+            throw new CredentialsException("the token file " + file + " cannot be written: " + FileErrors.reason(e), e);
         }
         return read(dataDirectory);
     }
@@ -49,7 +50,7 @@ public final class AdminToken {
             throw new CredentialsException("there is no token file " + file
                     + "; is this the data directory? Name it with --data, or the appliance with --admin URL", e);
         } catch (IOException e) {
-            throw new CredentialsException("the token file " + file + " cannot be read: " + e, e);
+            throw new CredentialsException("the token file " + file + " cannot be read: " + FileErrors.reason(e), e);
         }
     }
 

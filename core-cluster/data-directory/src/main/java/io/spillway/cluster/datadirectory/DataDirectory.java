@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.format.FormatLevel;
 
@@ -164,7 +165,8 @@ public final class DataDirectory implements AutoCloseable {
             }
             return NodeIdentity.read(provisional);
         } catch (IOException e) {
-            throw new DataDirectoryException("the data directory " + path + " cannot be written: " + e, e);
+            throw new DataDirectoryException(
+                    "the data directory " + path + " cannot be written: " + FileErrors.describe(e), e);
         }
     }
 
@@ -184,7 +186,8 @@ public final class DataDirectory implements AutoCloseable {
             // The marker is ignored once the identity exists, so a crash before this line is harmless.
             Files.deleteIfExists(path.resolve(RESTORING));
         } catch (IOException e) {
-            throw new DataDirectoryException("the data directory " + path + " cannot be completed: " + e, e);
+            throw new DataDirectoryException(
+                    "the data directory " + path + " cannot be completed: " + FileErrors.describe(e), e);
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Collectors;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.text.SmallFile;
@@ -64,7 +65,8 @@ public final class FileStateStore implements StateStore {
             changed.store(content, null);
             PrivateFile.write(file, content.toString());
         } catch (IOException e) {
-            throw new ObjectStoreException.Unavailable(file + " cannot be written: " + e, Duration.ofSeconds(5), e);
+            throw new ObjectStoreException.Unavailable(file + " cannot be written: " + FileErrors.reason(e),
+                    Duration.ofSeconds(5), e);
         }
         rows = changed;
     }

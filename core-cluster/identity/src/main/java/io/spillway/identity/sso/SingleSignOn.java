@@ -12,6 +12,7 @@ import java.util.Optional;
 import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.account.IamException.Code;
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.text.PrintableWriter;
 import io.spillway.cluster.directory.SealedSecret;
 import io.spillway.keys.MasterKey;
@@ -52,7 +53,8 @@ public final class SingleSignOn {
                     ? Optional.empty()
                     : Optional.of(new LdapProvider(settings.ldap().get(), settings.tls(), clock));
         } catch (IOException | GeneralSecurityException e) {
-            throw new IOException("sso.ca-file must name a readable file of PEM certificates: " + e, e);
+            throw new IOException("sso.ca-file must name a readable file of PEM certificates: " + FileErrors.reason(e),
+                    e);
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.share.server.Descriptor;
 import io.spillway.share.server.Share;
@@ -18,7 +19,6 @@ import io.spillway.transfer.folder.FileAttributes;
 import io.spillway.transfer.folder.FileMetadata;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.FileTree;
-import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.folder.SourceFile;
 import org.jspecify.annotations.Nullable;
 
@@ -128,7 +128,7 @@ final class CheckedFile {
             case NoSuchFileException _ -> keepOnShare(Outcome.CHANGED, "it was moved or deleted meanwhile");
             case SourceFile.Changed _ -> keepOnShare(Outcome.CHANGED, "it changed during the check");
             case FileTree.InUseException _ -> keepOnShare(Outcome.IN_USE, "");
-            default -> keepOnShare(Outcome.FAILED, Posix.reason(failure));
+            default -> keepOnShare(Outcome.FAILED, FileErrors.reason(failure));
         }
     }
 

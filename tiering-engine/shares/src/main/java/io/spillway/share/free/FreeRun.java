@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.job.JobRun;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.object.Containers.Versioning;
@@ -25,7 +26,6 @@ import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferException.Unreachable;
 import io.spillway.transfer.bucket.VersionScan;
 import io.spillway.transfer.folder.AllowedFolders;
-import io.spillway.transfer.folder.Posix;
 
 /** Takes a job through one {@linkplain Phase phase}. Any part of a phase may be repeated after a crash. */
 final class FreeRun extends FreePass {
@@ -59,7 +59,7 @@ final class FreeRun extends FreePass {
                 try (Share share = openShare(); ShareFolder root = share.openRoot()) {
                     noteEarlyDeletions(share, root);
                 } catch (IOException e) {
-                    throw new Unreachable("the files that were deleted at once have no note (" + Posix.reason(e)
+                    throw new Unreachable("the files that were deleted at once have no note (" + FileErrors.reason(e)
                             + "); spillway bucket ledger list names them");
                 }
             }
@@ -75,7 +75,7 @@ final class FreeRun extends FreePass {
         try (Share share = openShare(); ShareFolder root = share.openRoot()) {
             advance(share, root);
         } catch (IOException e) {
-            throw new Unreachable("the folder " + request.folder().path() + " cannot be used: " + Posix.reason(e));
+            throw new Unreachable("the folder " + request.folder().path() + " cannot be used: " + FileErrors.reason(e));
         }
     }
 
@@ -332,7 +332,7 @@ final class FreeRun extends FreePass {
                         }
                         quarantine.returnToItsFolder(job, file.name());
                     } catch (IOException e) {
-                        file.keepOnShare(Outcome.STRANDED, Posix.reason(e));
+                        file.keepOnShare(Outcome.STRANDED, FileErrors.reason(e));
                     }
                 }
                 ledger.closeReturned(job, CheckedFile.stillSafe(files));

@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.object.BatchReads;
@@ -33,7 +34,6 @@ import io.spillway.transfer.folder.FileAttributes;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.FolderWalk;
-import io.spillway.transfer.folder.Posix;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -281,7 +281,7 @@ public final class LedgerMigration {
                 return true;
             });
         } catch (IOException e) {
-            findings.addDamage(folder, Posix.reason(e));
+            findings.addDamage(folder, FileErrors.reason(e));
         }
         match(folder, batch, findings);
     }

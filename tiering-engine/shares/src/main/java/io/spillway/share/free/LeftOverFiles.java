@@ -3,6 +3,7 @@ package io.spillway.share.free;
 import java.io.IOException;
 import java.util.List;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.line.pace.Throttle;
 import io.spillway.share.server.ShareFolder;
@@ -10,7 +11,6 @@ import io.spillway.transfer.Excludes;
 import io.spillway.transfer.Finding.Kind;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.folder.FileTree;
-import io.spillway.transfer.folder.Posix;
 
 /** The files that ended or unknown jobs have left in a quarantine. After a restore, the ledger may lack their entries. */
 public record LeftOverFiles(Quarantine quarantine, ShareLedger ledger, Throttle throttle) {
@@ -55,7 +55,7 @@ public record LeftOverFiles(Quarantine quarantine, ShareLedger ledger, Throttle 
             } catch (IOException e) {
                 tally.add(Tally.Count.DIFFERENT, file.status().size());
                 if (tally.findings().size() < LedgerMigration.MAX_LISTED) {
-                    tally.report(Kind.MISSING, file.name(), "it stays in the quarantine: " + Posix.reason(e));
+                    tally.report(Kind.MISSING, file.name(), "it stays in the quarantine: " + FileErrors.reason(e));
                 } else {
                     tally.add(Kind.MISSING, 1);
                 }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.object.Ledger;
 import io.spillway.cluster.api.object.LedgerEntry;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -12,7 +13,6 @@ import io.spillway.line.pace.Throttle;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.bucket.VersionScan;
 import io.spillway.transfer.folder.MountTable;
-import io.spillway.transfer.folder.Posix;
 
 /** Hands what was freed through a kernel SMB mount over to the {@code smb://} address of the same folder. */
 public final class MountTakeover {
@@ -49,7 +49,7 @@ public final class MountTakeover {
                 LedgerMigration.migrate(mounted, LedgerMigration.Prefix.AS_TYPED, throttle);
             } catch (IOException e) {
                 throw new TransferException.Unreachable(
-                        "the notes in " + row.folder() + " cannot be read: " + Posix.reason(e));
+                        "the notes in " + row.folder() + " cannot be read: " + FileErrors.reason(e));
             }
             if (mounted.isRecorded()) {
                 moveEntries(mounted, address.get(), throttle);

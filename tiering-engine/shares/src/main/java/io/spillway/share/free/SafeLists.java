@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.transfer.Tally.Amount;
 import io.spillway.transfer.TransferException.Refused;
-import io.spillway.transfer.folder.Posix;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -51,7 +51,7 @@ public record SafeLists(Path folder) {
             String whole = text.substring(0, text.lastIndexOf('\0') + 1);
             return new Page(List.of(whole.split("\0")), offset + whole.getBytes(UTF_8).length);
         } catch (IOException e) {
-            throw new Refused("the list of job " + job.id() + " cannot be read: " + Posix.reason(e));
+            throw new Refused("the list of job " + job.id() + " cannot be read: " + FileErrors.reason(e));
         }
     }
 

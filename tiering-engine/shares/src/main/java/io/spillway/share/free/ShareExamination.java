@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
@@ -22,7 +23,6 @@ import io.spillway.transfer.folder.FileAcls;
 import io.spillway.transfer.folder.FileAttributes;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.MountTable;
-import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.folder.ReadEvidence;
 import io.spillway.transfer.folder.SecurityDescriptor;
 
@@ -152,12 +152,12 @@ final class ShareExamination {
                             + ", because the file system or its server does not let the service set"
                             + " them" + remedy).filter(_ -> !lost.isEmpty()));
         } catch (IOException e) {
-            if (Posix.reason(e).startsWith("No space left") && findLackOfRoom().isPresent()) {
+            if (FileErrors.reason(e).startsWith("No space left") && findLackOfRoom().isPresent()) {
                 return found.with(ShareClaims.ATTRIBUTES_RESTORABLE, Optional.of("the share is too full for the probe"
                         + " that shows whether a put-back could restore owners, times and ACLs"));
             }
             throw new Refused("the service cannot keep a private quarantine in " + request.folder().path() + " ("
-                    + Posix.reason(e) + "); it needs write access to the share");
+                    + FileErrors.reason(e) + "); it needs write access to the share");
         } finally {
             if (!existed) {
                 root.deleteIfEmpty(ShareNames.QUARANTINE);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -41,7 +42,6 @@ import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.FolderImport;
 import io.spillway.transfer.folder.FolderWalk;
 import io.spillway.transfer.folder.FolderWalk.Entry;
-import io.spillway.transfer.folder.Posix;
 
 /**
  * An import of the files that are due, with their parent folders. Each file goes straight to its target, so the size of
@@ -118,7 +118,7 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
         } catch (IOException e) {
             copier.requireMounted();
             throw new TransferException.Unreachable("the appliance cannot read " + request.source() + " ("
-                    + Posix.reason(e) + "); " + (SmbAddress.isAddress(request.source())
+                    + FileErrors.reason(e) + "); " + (SmbAddress.isAddress(request.source())
                             ? "give the account read access"
                             : "mount the share, and give the user of the service read access"));
         }
@@ -341,7 +341,7 @@ public record FolderOffload(TransferRequest request, Instant asOf, Tally planned
                 requireMounted();
                 return new Skipped(name,
                         e instanceof NoSuchFileException ? Finding.Kind.VANISHED : Finding.Kind.UNREADABLE,
-                        Posix.reason(e));
+                        FileErrors.reason(e));
             }
         }
     }

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.object.ObjectStat;
@@ -41,7 +42,6 @@ import io.spillway.transfer.bucket.Bucket;
 import io.spillway.transfer.export.ExportListing;
 import io.spillway.transfer.export.FetchBudget;
 import io.spillway.transfer.export.TreeWriter;
-import io.spillway.transfer.folder.Posix;
 
 /** Returns the files that the ledger lists to their share, and closes the entries of those that are back whole. */
 public final class PutBack implements Transfer {
@@ -138,7 +138,7 @@ public final class PutBack implements Transfer {
             LedgerMigration.migrate(ledger, LedgerMigration.Prefix.AS_TYPED, throttle);
         } catch (IOException e) {
             throw new TransferException.Refused("the files that an earlier release freed from "
-                    + Shell.quote(ledger.address()) + " cannot be entered into the ledger: " + Posix.reason(e));
+                    + Shell.quote(ledger.address()) + " cannot be entered into the ledger: " + FileErrors.reason(e));
         }
     }
 
@@ -150,7 +150,7 @@ public final class PutBack implements Transfer {
                         + " is empty; mount the share, or fill a new one with spillway bucket export");
             }
         } catch (IOException e) {
-            throw new TransferException.Refused(ledger.address() + " cannot be read: " + Posix.reason(e));
+            throw new TransferException.Refused(ledger.address() + " cannot be read: " + FileErrors.reason(e));
         }
     }
 
@@ -212,7 +212,7 @@ public final class PutBack implements Transfer {
                             other.get() + " has other permissions than the folder that the file left");
         } catch (IOException e) {
             share.tree().requireReachable();
-            return new Skipped(name, Kind.UNWRITABLE, Posix.reason(e));
+            return new Skipped(name, Kind.UNWRITABLE, FileErrors.reason(e));
         }
     }
 
@@ -233,7 +233,7 @@ public final class PutBack implements Transfer {
         try {
             LedgerMigration.compareNotes(ledger, path(), new Excludes(request.excludes()), compared, throttle);
         } catch (IOException e) {
-            compared.report(Kind.NOTE_UNREAD, ShareNames.NOTE, Posix.reason(e));
+            compared.report(Kind.NOTE_UNREAD, ShareNames.NOTE, FileErrors.reason(e));
         }
     }
 
@@ -245,7 +245,7 @@ public final class PutBack implements Transfer {
     }
 
     private TransferException failure(IOException cause) {
-        return new TransferException.Unreachable(share.address() + " fails: " + Posix.reason(cause));
+        return new TransferException.Unreachable(share.address() + " fails: " + FileErrors.reason(cause));
     }
 
     @Override

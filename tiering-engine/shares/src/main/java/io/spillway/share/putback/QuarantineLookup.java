@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.share.free.Quarantine;
 import io.spillway.share.server.Share;
-import io.spillway.transfer.folder.Posix;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +36,7 @@ final class QuarantineLookup implements AutoCloseable {
             }
         } catch (IOException e) {
             unusable = true;
-            LOG.warn("A put-back to {} downloads all files: {}", Shell.quote(share.address()), Posix.reason(e));
+            LOG.warn("A put-back to {} downloads all files: {}", Shell.quote(share.address()), FileErrors.reason(e));
         }
         return found;
     }

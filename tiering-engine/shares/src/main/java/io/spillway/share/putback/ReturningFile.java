@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectContent;
@@ -27,7 +28,6 @@ import io.spillway.transfer.bucket.Bucket;
 import io.spillway.transfer.export.ExportedFile;
 import io.spillway.transfer.export.TreeWriter;
 import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.folder.SourceFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -138,7 +138,7 @@ final class ReturningFile implements Item {
             entry.findUnknownAcl().ifPresent(detail -> tally.report(Kind.ACL_UNKNOWN, name, detail));
         } catch (IOException e) {
             job.share.tree().requireReachable();
-            tally.report(Kind.UNWRITABLE, name, Posix.reason(e));
+            tally.report(Kind.UNWRITABLE, name, FileErrors.reason(e));
         }
     }
 
@@ -187,7 +187,7 @@ final class ReturningFile implements Item {
         try {
             entry.markRead();
         } catch (IOException e) {
-            LOG.warn("{} is back, but does not count as read: {}", Shell.quote(name), Posix.reason(e));
+            LOG.warn("{} is back, but does not count as read: {}", Shell.quote(name), FileErrors.reason(e));
         }
         return true;
     }
@@ -234,7 +234,7 @@ final class ReturningFile implements Item {
             if (job.writer.readFreeBytes() < version.size() + NEARLY_FULL) {
                 throw new TransferException.Unreachable(job.share.address() + " is full; make space there");
             }
-            tally.report(Kind.UNWRITABLE, name, Posix.reason(e));
+            tally.report(Kind.UNWRITABLE, name, FileErrors.reason(e));
         }
     }
 
@@ -268,7 +268,7 @@ final class ReturningFile implements Item {
             }
         } catch (IOException e) {
             job.share.tree().requireReachable();
-            tally.report(Kind.MISSING, name, Posix.reason(e));
+            tally.report(Kind.MISSING, name, FileErrors.reason(e));
         }
         tally.add(identical ? Count.IDENTICAL : Count.DIFFERENT, version.size());
     }

@@ -7,6 +7,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.line.pace.Throttle;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferRequest.Folder;
@@ -18,7 +19,6 @@ import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileTree;
 import io.spillway.transfer.folder.LocalTree;
 import io.spillway.transfer.folder.MountTable;
-import io.spillway.transfer.folder.Posix;
 
 /** A folder of this machine, which may be the mount of a file server. */
 public record LocalShare(Folder folder, AllowedFolders allowed, FileTree tree, String fileSystem,
@@ -33,7 +33,7 @@ public record LocalShare(Folder folder, AllowedFolders allowed, FileTree tree, S
                     MountTable.readFileSystem(allowed.open(folder)), Privileges.ofThisProcess());
         } catch (IOException e) {
             throw new TransferException.Unreachable(
-                    "the folder " + folder.path() + " cannot be used: " + Posix.reason(e));
+                    "the folder " + folder.path() + " cannot be used: " + FileErrors.reason(e));
         }
     }
 

@@ -21,10 +21,10 @@ import com.hierynomus.msdtyp.AccessMask;
 import com.hierynomus.mssmb2.SMB2CreateDisposition;
 import com.hierynomus.mssmb2.SMB2CreateOptions;
 import com.hierynomus.mssmb2.SMB2ShareAccess;
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.folder.FileStatus;
 import io.spillway.transfer.folder.FileTree;
-import io.spillway.transfer.folder.Posix;
 import io.spillway.transfer.folder.SourceFile;
 import io.spillway.transfer.folder.TopFolder;
 
@@ -86,7 +86,7 @@ public final class SmbTree implements FileTree {
         return failure instanceof SmbConnection.LoginException
                 ? "the server of " + address + " refuses the login (" + failure.getMessage()
                         + "); check the user name, password and domain, and give them again with --credentials"
-                : "cannot open " + address + " (" + Posix.reason(failure)
+                : "cannot open " + address + " (" + FileErrors.reason(failure)
                         + "); check the address, that the server is running, and that the account may use the share";
     }
 

@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.share.survey.FolderReader.Entry;
 import io.spillway.transfer.Excludes;
@@ -28,7 +29,6 @@ import io.spillway.transfer.ShareNames;
 import io.spillway.transfer.Transfer;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
-import io.spillway.transfer.folder.Posix;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -241,7 +241,7 @@ final class ParallelWalk<S> {
     /** An entry that was deleted after its folder was listed is no error. */
     private void reportUnreadable(OpenFolder<S> folder, String name, IOException e) {
         if (!(e instanceof NoSuchFileException)) {
-            visitor.omit(folder.state, Omission.UNREADABLE, name + ": " + Posix.reason(e));
+            visitor.omit(folder.state, Omission.UNREADABLE, name + ": " + FileErrors.reason(e));
         }
     }
 
