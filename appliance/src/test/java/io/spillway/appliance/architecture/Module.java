@@ -22,7 +22,7 @@ record Module(String root, Set<String> known) {
             module("cloud.azure", "cloud.api"), module("cloud.ec2", "cloud.api"),
             module("gateway.s3", "cluster.api", "policy"), module("tier", "cluster.api", "cloud.api", "policy"),
             module("gateway.swift", "gateway.s3", "cluster.api", "policy"),
-            module("transfer", "cloud.api", "cluster.api", "policy"), module("mount", "transfer"),
+            module("transfer", "cloud.api", "cluster.api", "policy"), module("mount", "transfer", "cluster.api"),
             module("share", "transfer", "tier", "tiering", "cluster", "cluster.api", "policy"),
             module("replication", "cluster.api", "cluster", "cloud.api"),
             module("membership", "keys", "cluster.api", "cluster"), module("format1", "cluster.api", "cluster"),
