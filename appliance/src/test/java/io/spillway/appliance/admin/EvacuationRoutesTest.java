@@ -292,6 +292,7 @@ class EvacuationRoutesTest {
     }
 
     @Test
+    @Tag("faults")
     void anEvacuationIsNotDoneWhileAnUploadToItsTargetRuns() throws Exception {
         client.post("/v1/targets/paces", Map.of("name", "cold", "bandwidth", "512KiB/s"));
         byte[] film = new byte[32 << 20];

@@ -237,7 +237,7 @@ class TierRoutesTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("faults")
     void oneLargeObjectShowsItsProgressAndItsLimitBothWays() throws Exception {
         addCold();
         tier.createBucket("raw-1");

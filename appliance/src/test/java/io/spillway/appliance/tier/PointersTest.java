@@ -584,6 +584,7 @@ class PointersTest {
 
     /** They may be the last ones. */
     @Test
+    @Tag("faults")
     void aComparisonTakesNoBytesAway() throws Exception {
         archiveWithOnePointer();
         for (String pack : packNames()) {

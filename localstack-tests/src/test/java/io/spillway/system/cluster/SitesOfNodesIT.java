@@ -60,6 +60,7 @@ class SitesOfNodesIT {
 
     /** The site was added to a single node, to which two more came. */
     @Test
+    @Tag("faults")
     void theSiteThatWritesLosesTheNodeThatLeads() throws Exception {
         Launch second = Launch.on(folder.resolve("second")).with("metachunk.size=1MiB");
         try (Nodes nodes = Nodes.start(folder, 1); RunningAppliance other = EmbeddedAppliance.start(second)) {

@@ -183,6 +183,7 @@ class DemoIT {
     }
 
     @Test
+    @Tag("faults")
     void aTreeOutlivesBothSitesAndWhatWasNeverTieredIsNamed() throws Exception {
         for (String old : List.of("README.md", "small/one.txt", "large/three hundred.jpg")) {
             Files.setLastModifiedTime(folder.resolve("files").resolve(old),

@@ -59,6 +59,7 @@ class IamIT {
     }
 
     @Test
+    @Tag("faults")
     void aRestoreBringsIdentitiesBack() throws Exception {
         Path data = folder.resolve("data");
         Path cold = folder.resolve("cold");

@@ -15,6 +15,7 @@ import io.spillway.system.command.CommandProcess;
 import io.spillway.system.command.SuppliedKey;
 import io.spillway.system.function.CommandLine;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -206,6 +207,7 @@ class SiteSettingsIT extends SiteScenario {
     }
 
     @Test
+    @Tag("faults")
     void aShredThatTheSecondaryMissedIsCompletedAndSparesWhatItWroteSince() throws Exception {
         Site a = startProcess("a");
         Site b = startProcess("b");

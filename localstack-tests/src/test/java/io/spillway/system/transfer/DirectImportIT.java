@@ -16,6 +16,7 @@ import io.spillway.system.command.SuppliedKey;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -114,6 +115,7 @@ class DirectImportIT {
     }
 
     @Test
+    @Tag("faults")
     void aKilledImportStoresEachFileOnceAndEndsWithABackupThatRestoresThem() throws Exception {
         addTarget("safe");
         s3.createBucket(request -> request.bucket("killed"));

@@ -28,6 +28,7 @@ import io.spillway.system.command.CommandProcess;
 import io.spillway.system.command.SuppliedKey;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -158,6 +159,7 @@ class RepeatedOffloadIT {
     }
 
     @Test
+    @Tag("faults")
     void aNewPolicyAndAPackThatIsKnownToBeLostAreNoticed() throws Exception {
         fillShare(FILES);
         operator.apply("lost", OLD.replace("object.age > days(730)", "'object.key.startsWith(\"d0/\")'"));

@@ -248,6 +248,7 @@ class InlineObjectsTest {
 
     /** Else a rule on idle time would expire the objects whose reads did not fit. */
     @Test
+    @Tag("faults")
     void lastReadsAreStoredBeforeTheirMemoryIsFull() throws Exception {
         for (int number = 0; number < 5_000; number++) {
             ObjectKey key = new ObjectKey("key-" + number);

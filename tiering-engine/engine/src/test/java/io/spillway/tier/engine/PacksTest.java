@@ -113,6 +113,7 @@ class PacksTest extends EngineScenario {
 
     /** The log of this node takes entries of 256 KiB. */
     @Test
+    @Tag("faults")
     void theLargestPackHasOneIntentOneUploadOneCommitAndOneRelease() throws Exception {
         node.delete("k");
         node.close();

@@ -45,7 +45,7 @@ class ReleaseBackupsTest extends EngineScenario {
 
     /** Each batch of releases once sent the whole file. */
     @Test
-    @Tag("slow")
+    @Tag("faults")
     void manyReleasesSendOneBackup() throws Exception {
         for (int i = 0; i < 600; i++) {
             node.put("many/" + i, bytes(i, 10));

@@ -198,6 +198,7 @@ class OmittedBodiesTest extends ProtectedScenario {
     }
 
     @Test
+    @Tag("faults")
     void scratchSpaceIsEstimatedByTheFileAndNotByTheLastUpload() throws Exception {
         for (int i = 0; i < 2100; i++) {
             node.put("zeros" + i, new byte[8192]);

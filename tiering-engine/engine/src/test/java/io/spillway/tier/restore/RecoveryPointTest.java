@@ -174,7 +174,7 @@ class RecoveryPointTest extends ProtectedScenario {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("slow")
+    @Tag("faults")
     void theRecoveryPointAdvancesDuringTheFullBackupOfALargeBucket(boolean scheduled) throws Exception {
         protect(BOTH);
         for (int i = 0; i < 1900; i++) {

@@ -61,7 +61,7 @@ class AdaptiveRateTest {
 
     @ParameterizedTest
     @CsvSource({"40, 0.3", "400, 0.05", "400, 0.3", "400, 0.8", "4000, 0.3"})
-    @Tag("slow")
+    @Tag("faults")
     void clientsKeepTheirLatencyAndMovesTakeWhatIsLeft(double requestsASecond, double knee) {
         // Clients that never rest: the quiet latency has to be measured in the pauses.
         Run beside = run(900, requestsASecond, knee, true);

@@ -43,6 +43,7 @@ class CopyingMemberTest {
     }
 
     @Test
+    @Tag("faults")
     void aStalledMemberIsNoSpareUntilItGoesOn(@TempDir Path folder) throws Exception {
         try (NodesTogether nodes = new NodesTogether(folder, 0)) {
             Node a = nodes.found("a").namedAfterId();

@@ -31,7 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Kills a writing process again and again. What was answered must be there afterwards, or what the same writer tried
  * later; nothing older, nothing else, nothing twice.
  */
-@Tag("slow")
+@Tag("faults")
 class DirectoryCrashTest {
     private static final int CONTAINERS = 12;
     /** Lines of the child that are read before it is killed, at least. */
@@ -48,19 +48,9 @@ class DirectoryCrashTest {
     private final Map<String, Long> tried = new HashMap<>();
 
     @Test
-    void whatWasAnsweredSurvivesKills() throws Exception {
-        rounds(3);
-    }
-
-    @Test
-    @Tag("faults")
     void whatWasAnsweredSurvivesManyKills() throws Exception {
-        rounds(20);
-    }
-
-    private void rounds(int rounds) throws Exception {
         begin();
-        for (int round = 0; round < rounds; round++) {
+        for (int round = 0; round < 20; round++) {
             if (round % 3 == 1) {
                 // Without a flush and a close, no entry of this round is durable in a file: a power cut could take each
                 // file's write-ahead log, and replay must bring back what was in it.

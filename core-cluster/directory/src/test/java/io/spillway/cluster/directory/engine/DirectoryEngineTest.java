@@ -373,6 +373,7 @@ class DirectoryEngineTest {
     }
 
     @Test
+    @Tag("faults")
     void aListingFoldsTenThousandKeysByIndex() throws Exception {
         ContainerRef ref = create(BUCKET);
         List<CommitObject> puts = new ArrayList<>();

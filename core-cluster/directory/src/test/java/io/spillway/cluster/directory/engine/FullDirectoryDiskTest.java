@@ -183,6 +183,7 @@ class FullDirectoryDiskTest {
 
     /** A copy that filled the disk would stop everybody, and the release that it is for would free nothing. */
     @Test
+    @Tag("faults")
     void aBackupThatDoesNotFitIsNotBegun() throws Exception {
         // A flush that meets the full disk would be refused first.
         directory.close();

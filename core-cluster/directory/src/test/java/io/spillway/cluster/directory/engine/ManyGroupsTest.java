@@ -343,6 +343,7 @@ class ManyGroupsTest {
     }
 
     @Test
+    @Tag("faults")
     void aLostMemberIsReplacedAndReturnsWithoutItsReplicas() throws Exception {
         ContainerRef old = bucket(nodes.named("a"), "old");
         Node storage = grow("d");

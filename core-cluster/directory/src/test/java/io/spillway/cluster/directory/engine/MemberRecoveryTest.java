@@ -266,6 +266,7 @@ class MemberRecoveryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("faults")
     void twoMembersResumeAlthoughOneIsBehindTheLog(boolean afterRestart) throws Exception {
         ContainerRef bucket = buckets(1).getFirst();
         Node b = nodes.join("b");
