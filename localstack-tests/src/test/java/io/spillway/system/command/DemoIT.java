@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -208,8 +210,10 @@ class DemoIT {
         }
     }
 
+    /** No write may fail, so elections must end within seconds. Beside other clusters, six nodes lack the CPU for that. */
     @Test
     @Tag("faults")
+    @ResourceLock(Resources.GLOBAL)
     void threeNodesGrowToSixAndLoseOne() throws Exception {
         try (Demo demo = Demo.start(folder, "--exit", "--nodes", "6")) {
             assertThat(demo.end(TOUR)).as(demo.output()).isZero();
