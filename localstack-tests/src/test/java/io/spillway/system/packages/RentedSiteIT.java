@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.spillway.cloud.ec2.Ec2Cloud;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
@@ -27,6 +28,7 @@ import io.spillway.system.function.CommandLine;
 import io.spillway.system.localstack.LocalStack;
 import io.spillway.system.localstack.WithLocalStack;
 import io.spillway.system.packages.ThrowawayMachine.Said;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -58,6 +60,17 @@ class RentedSiteIT {
 
     @TempDir
     Path folder;
+
+    /** The tests share one cloud, and each takes the running instance for its own. */
+    @AfterEach
+    void emptyCloud(LocalStack localStack) {
+        try (Ec2Client ec2 = ec2(localStack)) {
+            running(ec2).forEach(left -> ec2.terminateInstances(request -> request.instanceIds(left.instanceId())));
+            ec2.describeSecurityGroups().securityGroups().stream()
+                    .filter(group -> group.groupName().startsWith("spillway-cloud-"))
+                    .forEach(group -> ec2.deleteSecurityGroup(request -> request.groupId(group.groupId())));
+        }
+    }
 
     @Test
     void aLaunchedMachineInstallsItselfAndFollowsUntilItIsRemoved(LocalStack localStack) throws Exception {
@@ -124,7 +137,13 @@ class RentedSiteIT {
             CommandLine cli = CommandLine.of(data);
             other.create();
             cli.done("namespace create lab --region eu-lab-1");
-            cli.done("key create --account research --namespace lab");
+            JsonNode key = cli.json("key create --account research --namespace lab");
+            try (S3Client lab = S3Client.builder().endpointOverride(first.s3()).region(Region.of("eu-lab-1"))
+                    .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials
+                            .create(key.get("accessKeyId").asText(), key.get("secretAccessKey").asText())))
+                    .forcePathStyle(true).build()) {
+                lab.createBucket(request -> request.bucket("results"));
+            }
             Site site = new Site(install(), data, instance.cloud(), instance.cloud());
 
             CompletableFuture<Said> launch = CompletableFuture.supplyAsync(() -> site.run("launch", "--namespace",
@@ -132,7 +151,7 @@ class RentedSiteIT {
             Path file = Files.writeString(folder.resolve("user-data"), userData(ec2, launch));
             assertThat(instance.run(file.toString())).contains("spillway-launch: ready\n");
             assertThat(launch.get().output()).contains("is the secondary");
-            cli.done("site verify --namespace lab");
+            assertThat(cli.done("site verify --namespace lab")).contains("results");
             assertThat(instance.run("spillway namespace list")).contains("eu-lab-1");
             assertThat(instance.run("spillway key list --namespace lab")).contains("research");
 
@@ -181,10 +200,6 @@ class RentedSiteIT {
             try (Bucket there = new Bucket(address(ec2), ApplianceCredentials.of(data), "raw-1")) {
                 awaitObject(there, "before");
             }
-            ec2.terminateInstances(request -> request.instanceIds(running(ec2).getFirst().instanceId()));
-            ec2.describeSecurityGroups().securityGroups().stream()
-                    .filter(group -> group.groupName().startsWith("spillway-cloud-"))
-                    .forEach(group -> ec2.deleteSecurityGroup(request -> request.groupId(group.groupId())));
         }
     }
 
