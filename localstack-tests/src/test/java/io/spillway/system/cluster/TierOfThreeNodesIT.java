@@ -173,7 +173,7 @@ class TierOfThreeNodesIT {
             }
             byte[] former = masterKey(nodes, first);
             CompletableFuture<CommandProcess> cutShort = CompletableFuture
-                    .supplyAsync(() -> at(data, "key", "master", "rotate"));
+                    .supplyAsync(() -> at(data, "key", "master", "rotate"), Thread::startVirtualThread);
             Poll.awaitThat("another key that seals", PATIENCE, () -> {
                 try {
                     return !Arrays.equals(Arrays.copyOf(masterKey(nodes, third), former.length), former);

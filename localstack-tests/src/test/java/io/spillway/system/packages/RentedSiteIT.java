@@ -83,7 +83,8 @@ class RentedSiteIT {
             here.put("before", BODY);
             Site site = new Site(install(), data, instance.cloud(), instance.cloud());
 
-            CompletableFuture<Said> launch = CompletableFuture.supplyAsync(() -> site.launch());
+            CompletableFuture<Said> launch = CompletableFuture.supplyAsync(() -> site.launch(),
+                    Thread::startVirtualThread);
             String userData = userData(ec2, launch);
             Path file = Files.writeString(folder.resolve("user-data"), userData);
             assertThat(instance.run(file.toString())).contains("spillway-launch: ready\n").endsWith("ended with 0\n");
@@ -147,7 +148,8 @@ class RentedSiteIT {
             Site site = new Site(install(), data, instance.cloud(), instance.cloud());
 
             CompletableFuture<Said> launch = CompletableFuture.supplyAsync(() -> site.run("launch", "--namespace",
-                    "lab", "--type", "t3.large", "--volume", "50GB", "--from", "198.51.100.7/32", "--yes"));
+                    "lab", "--type", "t3.large", "--volume", "50GB", "--from", "198.51.100.7/32", "--yes"),
+                    Thread::startVirtualThread);
             Path file = Files.writeString(folder.resolve("user-data"), userData(ec2, launch));
             assertThat(instance.run(file.toString())).contains("spillway-launch: ready\n");
             assertThat(launch.get().output()).contains("is the secondary");
@@ -190,7 +192,8 @@ class RentedSiteIT {
 
             CompletableFuture<Said> launch = CompletableFuture.supplyAsync(() -> site.run("launch",
                     ("--type t3.large --volume 50GB --from 198.51.100.7/32 --yes --restore -- --from cold " + target
-                            + " --master-key " + data.resolve("master.key")).split(" ")));
+                            + " --master-key " + data.resolve("master.key")).split(" ")),
+                    Thread::startVirtualThread);
             Path file = Files.writeString(folder.resolve("user-data"), userData(ec2, launch));
 
             assertThat(instance.run(file.toString())).contains("spillway-launch: restored\n")

@@ -138,7 +138,7 @@ class CloudToCloudIT extends TierScenario {
             while (!isEvacuated.get()) {
                 everythingReads();
             }
-        });
+        }, Thread::startVirtualThread);
         try {
             done(spillway("target", "evacuate", "deep", "--to", "cold", "--yes", "--wait"));
         } finally {
