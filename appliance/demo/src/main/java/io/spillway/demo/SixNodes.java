@@ -3,6 +3,7 @@ package io.spillway.demo;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -59,7 +60,11 @@ final class SixNodes extends ClusterTour {
         } finally {
             stopped = true;
         }
-        narration.printLine("The client wrote %,d objects meanwhile, and no write failed.".formatted(load.get()));
+        try {
+            narration.printLine("The client wrote %,d objects meanwhile, and no write failed.".formatted(load.get()));
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof DemoException failedWrite ? failedWrite : e;
+        }
         narration.runStep("Read every object on every node", () -> verifyAtEveryNode("five"));
         return "Every acknowledged write survived the expansion and the loss of a node.";
     }
