@@ -323,7 +323,6 @@ class ChangeOverTest extends TwoSites {
     /** Whatever is lost of the talk about it, one site takes the writes in the end, and never both. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 4, 5})
-    @Tag("faults")
     void aHandOverThatIsCutOffGoesOnAfterARestart(int calls) throws Exception {
         a.create(BUCKET);
         a.pairWith(b, "*");

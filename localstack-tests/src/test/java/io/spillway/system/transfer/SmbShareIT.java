@@ -30,7 +30,6 @@ import io.spillway.system.command.CommandProcess;
 import io.spillway.system.transfer.Samba.Kind;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -466,7 +465,6 @@ class SmbShareIT {
     }
 
     @Test
-    @Tag("faults")
     void anOffloadContinuesAfterTheServerRestarts() throws Exception {
         useShare(Kind.UNIX, "restart");
         oldFile(folder, "large", 4 << 20);

@@ -343,7 +343,6 @@ class ManyGroupsTest {
     }
 
     @Test
-    @Tag("faults")
     void aLostMemberIsReplacedAndReturnsWithoutItsReplicas() throws Exception {
         ContainerRef old = bucket(nodes.named("a"), "old");
         Node storage = grow("d");
