@@ -45,7 +45,7 @@ final class OddSource implements AutoCloseable {
         volatile Supplier<String> body;
         volatile String etag;
         volatile int status = 200;
-        /** So many requests for its ACL fail with 503, once the copying has begun. */
+        /** How many GetObjectAcl requests fail with 503 after the import's first download. */
         final AtomicInteger aclFailures = new AtomicInteger();
         /** A GET waits for this. */
         volatile CompletableFuture<Void> download = CompletableFuture.completedFuture(null);

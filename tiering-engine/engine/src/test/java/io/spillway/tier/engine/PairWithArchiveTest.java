@@ -152,7 +152,7 @@ class PairWithArchiveTest extends EngineScenario {
         pass(TAKES.plusMinutes(1));
         assertThat(node.settle(now())).isTrue();
         for (String key : List.of("small-1", "small-2")) {
-            // The scheduler may start the first before the second is requested. Only a batch is stored inline.
+            // The two recalls may run as one batch, which is stored inline, or apart, as chunks.
             assertThat(location(key)).isInstanceOfAny(Location.Inline.class, Location.Local.class);
             assertThat(node.read(key)).isEqualTo(put.get(key));
         }

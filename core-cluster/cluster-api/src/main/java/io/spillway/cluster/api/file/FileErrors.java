@@ -28,7 +28,7 @@ public final class FileErrors {
         };
     }
 
-    /** Returns the path and the cause, for an operation that touches other paths than the one that its message names. */
+    /** Returns the path that failed and the cause. Use it where the caller's message may name another path. */
     public static String describe(Exception e) {
         return e instanceof FileSystemException failure && failure.getFile() != null
                 ? failure.getFile() + ": " + reason(e)
