@@ -102,6 +102,8 @@ class RecoveryPagesIT {
                 console.screenshots("detached");
                 assertThat(cli.run("status --json").out()).doesNotContain("timeline of", "backups in target");
                 assertThat(cli.run("backup create --to cold").code()).isNotZero();
+                // The page refreshes itself, and would log errors once its appliance has stopped.
+                console.page().navigate("about:blank");
             }
             try (var node = EmbeddedAppliance.start(Launch.on(reverted))) {
                 CommandLine cli = openContestedTarget(ui, node, reverted);
@@ -116,8 +118,8 @@ class RecoveryPagesIT {
                 ui.button("Delete branch").click();
                 console.page().waitForCondition(() -> ui.button("Delete branch").count() == 0);
                 assertThat(cli.json("backup branch list cold").findValuesAsText("name")).containsExactly("current");
+                assertThat(console.errors()).isEmpty();
             }
-            assertThat(console.errors()).isEmpty();
         }
     }
 
