@@ -135,11 +135,11 @@ final class SourceKeys {
         return new ListedKey(versions, omission, firstAt + SEPARATOR + secondAt + SEPARATOR + unreliable);
     }
 
-    /** The versions of the next key. One at the end of a page is listed again by itself. */
+    /** The versions of the next key. One that ends a page, or lacks its latest version, is listed again by itself. */
     private List<SourceVersion> takeKey(VersionPages listing) throws TransferException {
         int pages = listing.pagesRead();
         List<SourceVersion> versions = listing.takeKey();
-        List<SourceVersion> again = versioned && listing.pagesRead() > pages
+        List<SourceVersion> again = versioned && (listing.pagesRead() > pages || !versions.getLast().latest())
                 ? versionsOf(versions.getFirst().key())
                 : List.of();
         return again.size() > versions.size() ? again : versions;

@@ -174,9 +174,10 @@ final class VersionPages {
                         Objects.equals(marker.isLatest(), true), ""))
                 .toList();
         response.commonPrefixes().forEach(folder -> folders.accept(folder.prefix()));
-        // The key that may continue on the next page must come last.
-        merge(versions, markers, order.toString()).stream()
-                .sorted(Comparator.comparing(entry -> entry.key().equals(response.nextKeyMarker()))).forEach(page::add);
+        // The key that continues from the previous page must come first, and the one that may continue last.
+        merge(versions, markers, order.toString()).stream().sorted(Comparator.comparing(
+                entry -> entry.key().equals(afterKey) ? -1 : entry.key().equals(response.nextKeyMarker()) ? 1 : 0))
+                .forEach(page::add);
         more = Objects.equals(response.isTruncated(), true);
         afterKey = response.nextKeyMarker();
         String version = response.nextVersionIdMarker();
