@@ -61,7 +61,7 @@ final class RaftMember implements AutoCloseable {
     private final LogStateMachine machine;
     private final Lock appendLock = new ReentrantLock();
     private final AtomicLong heardCommit = new AtomicLong(-1);
-    /** Whether a candidate has activated this member, and no leader has called since. */
+    /** Whether a candidate has activated this member, and no leader has reached it while it was open. */
     private volatile boolean activatedForVote;
 
     private RaftMember(Membership membership, LogFolder folder, RaftServer server,
@@ -208,7 +208,9 @@ final class RaftMember implements AutoCloseable {
      * checks and appends their entries without one lock around both steps. Heartbeats do not wait for it.
      */
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
-        activatedForVote = false;
+        if (activatedForVote && !hasLeft()) {
+            activatedForVote = false;
+        }
         request.getCommitInfosList().stream()
                 .filter(commit -> commit.getServer().getId().equals(request.getServerRequest().getRequestorId()))
                 .forEach(commit -> heardCommit.accumulateAndGet(commit.getCommitIndex(), Math::max));

@@ -280,6 +280,8 @@ class GroupOfLogsTest {
         second.open();
 
         await("Ratis to close the member", restarted::hasLeft);
+        // A new leader may call before the member has opened again.
+        assertThatThrownBy(() -> restarted.append(AppendEntriesRequestProto.getDefaultInstance()).get());
         await("the member to open again", () -> leaving.log.member != restarted);
     }
 
