@@ -53,7 +53,8 @@ public final class SingleSignOn {
                     ? Optional.empty()
                     : Optional.of(new LdapProvider(settings.ldap().get(), settings.tls(), clock));
         } catch (IOException | GeneralSecurityException e) {
-            throw new IOException("sso.ca-file must name a readable file of PEM certificates: " + FileErrors.reason(e),
+            throw new IOException(
+                    "sso.ca-file must name a readable file of PEM certificates: " + FileErrors.describe(e),
                     e);
         }
     }
