@@ -345,6 +345,7 @@ class PagesIT {
                     rules:
                       - { name: notes stay, when: object.size > 0, then: { hold: {} } }
                     """), "--yes");
+            spillway("site", "replicate", "--end", "contracts", "--end", "exports", "--end", "raw-films", "--yes");
             page.reload();
             assertThat(page.locator("#roles")).hasText("This site is the primary; site lyon is the secondary.");
             assertThat(page.locator("tr", new Page.LocatorOptions().setHasText("notes"))).containsText("up to date");
