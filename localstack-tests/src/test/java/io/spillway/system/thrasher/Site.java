@@ -14,7 +14,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -60,6 +59,8 @@ final class Site implements AutoCloseable {
         volatile ApplianceProcess process;
         volatile boolean serving;
         private volatile URI s3;
+        /** The jars of its last start, which differ from the site's during an upgrade. */
+        private volatile Path startedLib = lib;
         private boolean started;
 
         private Node(int disks) throws IOException {
@@ -101,6 +102,7 @@ final class Site implements AutoCloseable {
 
         void join(String invitation) throws Exception {
             process = ApplianceProcess.start(launch().joining(invitation));
+            startedLib = lib;
             s3 = process.s3();
             started = true;
             serving = true;
@@ -190,7 +192,9 @@ final class Site implements AutoCloseable {
     }
 
     CommandProcess attempt(String namespace, String words, Object... more) throws Unavailable {
-        return new CommandLine(List.of("--data", next().data, "--namespace", namespace)).run(words, more);
+        Node node = next();
+        return command(node.startedLib, words,
+                Stream.concat(Stream.of(more), Stream.of("--data", node.data, "--namespace", namespace)).toList());
     }
 
     /** Repeats a command until it succeeds, as an operator would while a cluster elects its leader. */
@@ -222,23 +226,21 @@ final class Site implements AutoCloseable {
         }
     }
 
-    /** Runs a command that opens a data directory. Only another build needs a process for that. */
-    CommandProcess offline(String words, List<Object> options) throws Exception {
+    /** Runs a command that opens a data directory. */
+    CommandProcess offline(String words, List<Object> options) {
+        return command(lib, words, options);
+    }
+
+    /** Uses the command line of the node's own build, as the changelog asks. Only another build needs a process. */
+    private static CommandProcess command(Path lib, String words, List<Object> options) {
         if (lib.equals(PackagedAppliance.lib())) {
             return new CommandLine(options).run(words);
         }
-        List<String> command = PackagedAppliance.command(lib, PackagedAppliance.Cache.STARTUP,
-                List.of(JVM));
-        command.addAll(List.of(words.split(" ", -1)));
-        options.forEach(option -> command.add(option.toString()));
-        Path out = folder.resolve("command.out");
-        Path err = folder.resolve("command.err");
-        Process process = new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile()).start();
         try {
-            assertThat(process.waitFor(5, TimeUnit.MINUTES)).as("%s ends", words).isTrue();
-            return new CommandProcess(process.exitValue(), Files.readString(out), Files.readString(err));
-        } finally {
-            process.destroyForcibly();
+            return CommandProcess.ofRelease(lib,
+                    Stream.concat(Stream.of(words.split(" ", -1)), options.stream()).toArray());
+        } catch (IOException | InterruptedException e) {
+            throw new AssertionError("spillway " + words + " did not run to its end", e);
         }
     }
 
