@@ -360,7 +360,7 @@ class PagesIT {
             console.logIn(lyon);
             page.navigate(lyon.admin().resolve("/sites").toString());
             page.getByText("Promote this site").click();
-            assertThat(page.locator("main")).containsText("No data is lost.");
+            assertThat(page.locator("main")).containsText("read-only at site paris: contracts, exports, raw-films.");
             assertThat(console.violations()).isEmpty();
             console.screenshot("sites-promotion");
             page.getByText("Fail over from site paris").click();
