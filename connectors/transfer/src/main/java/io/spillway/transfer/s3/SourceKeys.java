@@ -94,8 +94,7 @@ final class SourceKeys {
             firstAt = order <= 0 ? key : firstAt;
             secondAt = order >= 0 ? key : secondAt;
             if (order == 0 ? !handedOut.contains(hash(key)) : remember(key)) {
-                return Optional.of(
-                        current.isEmpty() ? listed(versions, Optional.empty()) : reconcile(versions, current.get()));
+                return Optional.of(current.isEmpty() ? complete(versions) : reconcile(versions, current.get()));
             }
         }
         return versioned && unreliable ? nextDeleted() : Optional.empty();
@@ -107,6 +106,17 @@ final class SourceKeys {
             second.take();
         }
         return second.peek();
+    }
+
+    /** Lists a key again if its latest version is missing, because an old one would otherwise pass for current. */
+    private ListedKey complete(List<SourceVersion> versions) throws TransferException {
+        SourceVersion last = versions.getLast();
+        List<SourceVersion> again = versioned && !last.latest() ? versionsOf(last.key()) : List.of();
+        if (again.size() <= versions.size()) {
+            return listed(versions, Optional.empty());
+        }
+        unreliable = true;
+        return listed(again, Optional.of(Omission.FOUND));
     }
 
     private ListedKey reconcile(List<SourceVersion> versions, SourceVersion current) throws TransferException {
@@ -135,11 +145,11 @@ final class SourceKeys {
         return new ListedKey(versions, omission, firstAt + SEPARATOR + secondAt + SEPARATOR + unreliable);
     }
 
-    /** The versions of the next key. One that ends a page, or lacks its latest version, is listed again by itself. */
+    /** The versions of the next key. One at the end of a page is listed again by itself. */
     private List<SourceVersion> takeKey(VersionPages listing) throws TransferException {
         int pages = listing.pagesRead();
         List<SourceVersion> versions = listing.takeKey();
-        List<SourceVersion> again = versioned && (listing.pagesRead() > pages || !versions.getLast().latest())
+        List<SourceVersion> again = versioned && listing.pagesRead() > pages
                 ? versionsOf(versions.getFirst().key())
                 : List.of();
         return again.size() > versions.size() ? again : versions;
