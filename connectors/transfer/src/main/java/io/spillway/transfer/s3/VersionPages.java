@@ -175,7 +175,7 @@ final class VersionPages {
                 .toList();
         response.commonPrefixes().forEach(folder -> folders.accept(folder.prefix()));
         // The key that continues from the previous page must come first, and the one that may continue last.
-        merge(versions, markers, order.toString()).stream().sorted(Comparator.comparing(
+        merge(versions, markers, order.toString()).stream().sorted(Comparator.comparingInt(
                 entry -> entry.key().equals(afterKey) ? -1 : entry.key().equals(response.nextKeyMarker()) ? 1 : 0))
                 .forEach(page::add);
         more = Objects.equals(response.isTruncated(), true);
