@@ -219,8 +219,9 @@ class WorkOfManyGroupsIT {
     }
 
     private void awaitRecoveryPoint() throws IOException {
+        // The command exits with 4 until there is a recovery point.
         Poll.awaitThat("a round", TIMEOUT,
-                () -> ask("bucket", "protection", "safe").findValuesAsText("state").contains("current"));
+                () -> command(nodes.data(STORAGE), "bucket", "protection", "safe").out().contains("\"current\""));
     }
 
     private void aRunOutlivesALeader() throws Exception {
