@@ -59,7 +59,7 @@ final class Site implements AutoCloseable {
         volatile ApplianceProcess process;
         volatile boolean serving;
         private volatile URI s3;
-        /** The jars of its last start, which differ from the site's during an upgrade. */
+        /** The build that this node runs. During a rolling upgrade, it can be older than the site's. */
         private volatile Path startedLib = lib;
         private boolean started;
 
@@ -231,7 +231,7 @@ final class Site implements AutoCloseable {
         return command(lib, words, options);
     }
 
-    /** Uses the command line of the node's own build, as the changelog asks. Only another build needs a process. */
+    /** Runs a command with the given build's command line, since a newer one refuses an older node's answers. */
     private static CommandProcess command(Path lib, String words, List<Object> options) {
         if (lib.equals(PackagedAppliance.lib())) {
             return new CommandLine(options).run(words);

@@ -78,7 +78,7 @@ class SourceKeysTest {
         }
     }
 
-    /** The id's digit is the version's second and its size. */
+    /** The digit in the version id also sets the entry's timestamp and size. */
     private static String entry(String element, String key, String id, boolean latest) {
         return """
                 <%1$s><Key>%2$s</Key><VersionId>%3$s</VersionId><IsLatest>%4$b</IsLatest><ETag>%3$s</ETag>\
