@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -427,7 +428,8 @@ class PointersTest {
         // Nobody hears of the account's buckets any more. That its key was destroyed, the other site hears all the same.
         a.pair.replicate(List.of(BUCKET), List.of(), List.of());
         var _ = a.node.routes().encryption().shred(research, Optional::empty);
-        await("nobody can read it there", () -> !reads(there, "secret", "plan"));
+        await("its key is gone there", () -> !keyOwners(b).contains("research"));
+        assertThat(reads(there, "secret", "plan")).isFalse();
         assertThat(keyOwners(b)).containsExactly("default");
         assertThat(b.holds(expected)).isTrue();
     }
@@ -451,6 +453,10 @@ class PointersTest {
                         .filter(owner -> !owner.contains(" ")).forEach(owners::add);
             }
             return owners.stream().sorted().toList();
+        } catch (NoSuchFileException e) {
+            // A shred has deleted a file since the listing.
+            assertThat(keys).as(e.toString()).isDirectory();
+            return keyOwners(site);
         }
     }
 
