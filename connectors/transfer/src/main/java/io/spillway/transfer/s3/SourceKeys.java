@@ -27,6 +27,7 @@ final class SourceKeys {
     private static final int MAX_REMEMBERED = 100_000;
     private static final int MAX_FOLDERS = 200_000;
     private static final String SEPARATOR = "\0\0";
+    private static final List<Api> CURRENT_OBJECT_APIS = List.of(Api.OBJECTS_V2, Api.OBJECTS_V1, Api.VERSIONS);
 
     private final S3Source source;
     private final boolean versioned;
@@ -73,9 +74,9 @@ final class SourceKeys {
         secondAt = apart ? fields[1] : firstAt;
         unreliable = profile.skipsVersions() || (apart && Boolean.parseBoolean(fields[2]));
         first = source.list(versioned, firstAt);
-        second = new VersionPages(source, versioned
-                ? List.of(Api.OBJECTS_V2, Api.OBJECTS_V1, Api.VERSIONS)
-                : List.of(Api.OBJECTS_V1, Api.VERSIONS, Api.OBJECTS_V2), prefix, secondAt, SECOND_PAGE_SIZE);
+        second = new VersionPages(source,
+                versioned ? CURRENT_OBJECT_APIS : List.of(Api.OBJECTS_V1, Api.VERSIONS, Api.OBJECTS_V2), prefix,
+                secondAt, SECOND_PAGE_SIZE);
         folder = open(prefix);
         // Some services repeat the key after which a listing continues.
         handedOut.addAll(List.of(hash(firstAt), hash(secondAt)));
@@ -108,15 +109,28 @@ final class SourceKeys {
         return second.peek();
     }
 
-    /** Lists a key again if its latest version is missing, because an old one would otherwise pass for current. */
+    /** Takes a key that only the first listing has shown so far. No old version may pass for the current one. */
     private ListedKey complete(List<SourceVersion> versions) throws TransferException {
-        SourceVersion last = versions.getLast();
-        List<SourceVersion> again = versioned && !last.latest() ? versionsOf(last.key()) : List.of();
-        if (again.size() <= versions.size()) {
+        if (!versioned) {
             return listed(versions, Optional.empty());
         }
-        unreliable = true;
-        return listed(again, Optional.of(Omission.FOUND));
+        List<SourceVersion> all = relistIfLatestIsMissing(versions);
+        Optional<Omission> omission = Optional.of(Omission.FOUND).filter(_ -> all.size() > versions.size());
+        unreliable |= omission.isPresent();
+        SourceVersion last = all.getLast();
+        if (last.latest()) {
+            return listed(all, omission);
+        }
+        Optional<SourceVersion> current = currentOf(last.key());
+        return current.isPresent()
+                ? reconcile(all, current.get())
+                : listed(all, last.marker() ? omission : Optional.of(Omission.UNKNOWN_HISTORY));
+    }
+
+    private List<SourceVersion> relistIfLatestIsMissing(List<SourceVersion> versions) throws TransferException {
+        SourceVersion last = versions.getLast();
+        List<SourceVersion> again = last.latest() ? List.of() : versionsOf(last.key());
+        return again.size() > versions.size() ? again : versions;
     }
 
     private ListedKey reconcile(List<SourceVersion> versions, SourceVersion current) throws TransferException {
@@ -156,7 +170,16 @@ final class SourceKeys {
     }
 
     private List<SourceVersion> versionsOf(String key) throws TransferException {
-        VersionPages listing = VersionPages.ofFolder(source, key, _ -> {});
+        return find(key, VersionPages.ofFolder(source, key, _ -> {}));
+    }
+
+    /** Returns the key's current object, or nothing if it is deleted. */
+    private Optional<SourceVersion> currentOf(String key) throws TransferException {
+        return find(key, new VersionPages(source, CURRENT_OBJECT_APIS, key, "", SECOND_PAGE_SIZE)).stream()
+                .filter(entry -> entry.latest() && !entry.marker()).findFirst().map(SourceVersion::withoutId);
+    }
+
+    private static List<SourceVersion> find(String key, VersionPages listing) throws TransferException {
         // In a sorted listing the key comes first.
         while (listing.peek().isPresent() && listing.pagesRead() <= 2) {
             List<SourceVersion> versions = listing.takeKey();
@@ -178,9 +201,12 @@ final class SourceKeys {
                 folder = open(folders.removeLast());
                 continue;
             }
-            List<SourceVersion> versions = takeKey(folder);
-            if (versions.getLast().marker() && !handedOut.contains(hash(versions.getLast().key()))) {
-                return Optional.of(listed(versions, Optional.of(Omission.DELETED_KEY)));
+            List<SourceVersion> versions = relistIfLatestIsMissing(takeKey(folder));
+            SourceVersion last = versions.getLast();
+            if (!handedOut.contains(hash(last.key()))
+                    && (last.latest() ? last.marker() : currentOf(last.key()).isEmpty())) {
+                return Optional.of(
+                        listed(versions, Optional.of(last.marker() ? Omission.DELETED_KEY : Omission.UNKNOWN_HISTORY)));
             }
         }
         return Optional.empty();

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,7 @@ import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
 
 /** The source's listing: by key, and of each key the newest version first. */
 final class VersionPages {
@@ -186,7 +188,8 @@ final class VersionPages {
 
     /**
      * Restores the order of a page, which the SDK splits into two lists. AWS interleaves versions and markers, with
-     * times in whole seconds. Other services send one list after the other, and only the times tell the order.
+     * times in whole seconds. Other services send one list after the other, and only the times tell the order. The
+     * entries of each key come together.
      *
      * @param order a V or a D for each entry, as in the document
      */
@@ -194,7 +197,9 @@ final class VersionPages {
         boolean interleaved = order.length() == versions.size() + markers.size()
                 && (order.matches("V+D+V.*") || order.matches("D+V+D.*"));
         if (interleaved) {
-            return zip(versions, markers, Optional.of(order));
+            return zip(versions, markers, Optional.of(order)).stream()
+                    .collect(groupingBy(SourceVersion::key, LinkedHashMap::new, toList())).values().stream()
+                    .flatMap(List::stream).toList();
         }
         // Lists that are not sorted by key would separate a marker from the versions that it hides.
         Map<String, List<SourceVersion>> versionsByKey = versions.stream().collect(groupingBy(SourceVersion::key));

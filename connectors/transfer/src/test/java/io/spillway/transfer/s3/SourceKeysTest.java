@@ -16,6 +16,7 @@ import io.spillway.line.pace.Throttle;
 import io.spillway.line.pace.Ticker;
 import io.spillway.transfer.TransferRequest.Route.FromS3;
 import io.spillway.transfer.s3.SourceKeys.ListedKey;
+import io.spillway.transfer.s3.SourceKeys.Omission;
 import org.junit.jupiter.api.Test;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -27,6 +28,10 @@ class SourceKeysTest {
     private static final String OLD = entry("Version", "photos/1", "v1", false);
     private static final String DELETED = entry("DeleteMarker", "photos-old/1", "d3", true);
 
+    private String currentObjects = entry("Contents", "photos/1", "v2", true);
+    private String versionsOfKey = CURRENT + OLD;
+    private String versionsOfFolder = "";
+
     @Test
     void aKeyThatContinuesOnTheNextPageComesOnce() throws Exception {
         assertThat(list(CURRENT + truncatedAt("photos/1", "v2"), OLD + DELETED))
@@ -35,11 +40,44 @@ class SourceKeysTest {
 
     @Test
     void anOldVersionThatIsListedApartComesWithTheCurrentOne() throws Exception {
-        assertThat(list(CURRENT + DELETED + OLD, "")).contains("photos/1 [v1, v2]").doesNotContain("photos/1 [v1]");
+        assertThat(list(CURRENT + DELETED + OLD, "")).containsExactly("photos/1 [v1, v2]", "photos-old/1 [d3]");
     }
 
-    /** Returns each key that is handed out, with the ids of its versions. */
-    private static List<String> list(String firstPage, String secondPage) throws Exception {
+    /** The other object sorts later but is listed first, so the listing of versions reaches the key before it. */
+    @Test
+    void aCurrentVersionThatNoListingOfVersionsShowsStaysCurrent() throws Exception {
+        currentObjects = entry("Contents", "photos/2", "v4", true) + currentObjects;
+        versionsOfKey = OLD;
+        assertThat(list(OLD + entry("Version", "photos/2", "v4", true), ""))
+                .containsExactly("photos/1 [v1, none] incomplete", "photos/2 [v4]");
+    }
+
+    @Test
+    void anOldVersionWhoseDeleteMarkerIsNeverListedIsReported() throws Exception {
+        currentObjects = "";
+        versionsOfKey = OLD;
+        assertThat(list(OLD, "")).containsExactly("photos/1 [v1] incomplete");
+    }
+
+    @Test
+    void anOldDeleteMarkerDoesNotHideACurrentObject() throws Exception {
+        String history = entry("DeleteMarker", "photos/1", "d2", false) + OLD;
+        currentObjects = entry("Contents", "photos/1", "v3", true);
+        versionsOfKey = history;
+        versionsOfFolder = history;
+        assertThat(list(history, "")).containsExactly("photos/1 [v1, d2, none] incomplete");
+    }
+
+    @Test
+    void aDeletedKeyWhoseMarkerTheListingOfItsFolderOmitsIsFound() throws Exception {
+        currentObjects = entry("Contents", "photos/2", "v4", true);
+        versionsOfKey = entry("DeleteMarker", "photos/1", "d2", true) + OLD;
+        versionsOfFolder = OLD;
+        assertThat(list("", "")).containsExactly("photos/2 [none] incomplete", "photos/1 [v1, d2]");
+    }
+
+    /** Returns each key that is handed out, with the ids of its versions and whether a loss is reported. */
+    private List<String> list(String firstPage, String secondPage) throws Exception {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/",
                 exchange -> answer(exchange, firstPage, secondPage));
         server.start();
@@ -52,8 +90,10 @@ class SourceKeysTest {
             List<String> listed = new ArrayList<>();
             for (Optional<ListedKey> key = keys.next(); key.isPresent(); key = keys.next()) {
                 List<SourceVersion> versions = key.get().versions();
+                boolean incomplete = key.get().omission().filter(Omission::mayLackVersions).isPresent();
                 listed.add(versions.getFirst().key() + " "
-                        + versions.stream().map(version -> version.id().orElse("none")).toList());
+                        + versions.stream().map(version -> version.id().orElse("none")).toList()
+                        + (incomplete ? " incomplete" : ""));
             }
             return listed;
         } finally {
@@ -61,13 +101,13 @@ class SourceKeysTest {
         }
     }
 
-    private static void answer(HttpExchange exchange, String firstPage, String secondPage) throws IOException {
+    private void answer(HttpExchange exchange, String firstPage, String secondPage) throws IOException {
         String query = exchange.getRequestURI().getQuery();
         String entries;
         if (query.contains("list-type")) {
-            entries = entry("Contents", "photos/1", "v2", true);
+            entries = currentObjects;
         } else if (query.contains("delimiter")) {
-            entries = query.contains("prefix=photos/1") ? CURRENT + OLD : "";
+            entries = query.contains("prefix=photos/") ? versionsOfKey : versionsOfFolder;
         } else {
             entries = query.contains("key-marker") ? secondPage : firstPage;
         }
