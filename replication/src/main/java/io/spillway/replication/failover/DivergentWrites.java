@@ -566,7 +566,10 @@ public final class DivergentWrites {
     /** Counts a bucket's divergent writes. It reads the bucket's file, so call it only after a possible change. */
     public void count(ContainerRef container) {
         try {
-            counts.put(container, directory.stream().countLeftBehind(container));
+            // Without the lock, an older count could replace a newer one.
+            synchronized (counts) {
+                counts.put(container, directory.stream().countLeftBehind(container));
+            }
             changes.count(container);
         } catch (ObjectStoreException e) {
             LOG.warn("the left-behind objects of bucket {} could not be counted", container, e);
