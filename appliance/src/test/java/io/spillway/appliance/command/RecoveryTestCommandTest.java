@@ -63,6 +63,8 @@ class RecoveryTestCommandTest extends ServedScenario {
         assertThat(run(0, "status")).contains("has failed: ", "cannot be read");
 
         run(4, "bucket protection films");
+        // The job raises the alarm before it stores its result.
+        await(() -> run(0, "backup report").contains("failed; "));
         assertThat(run(0, "backup report --html " + folder.resolve("report.html"))).contains("films cold 2 h 1 min",
                 "Not protected: parts: no target protects it", "passed; 1 of 1 bucket", "failed; ",
                 "films: its last recovery test in target cold has failed");

@@ -220,7 +220,11 @@ class SmbShareIT {
         assertThat(before).contains("attributes: R", "attributes: HS", "2011", "Owner SID");
         offload();
 
-        assertThat(outcomes(free("0s"))).contains("hard_link team/first", "hard_link team/second");
+        JsonNode job = free("0s");
+        assertThat(outcomes(job)).contains("hard_link team/first", "hard_link team/second");
+        // A job removes its folder after it has ended.
+        Poll.awaitThat("the removal of the job's folder", Operator.SOON,
+                () -> !Files.exists(folder.resolve(".spillway-quarantine/" + job.get("id").asText())));
 
         assertThat(cold).allSatisfy(file -> assertThat(folder.resolve(file)).doesNotExist());
         assertThat(sh(folder, "find . -type l | sort; find .spillway-quarantine -mindepth 1"))
