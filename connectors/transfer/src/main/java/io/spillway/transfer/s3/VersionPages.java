@@ -210,7 +210,7 @@ final class VersionPages {
             merged.addAll(zip(versionsByKey.getOrDefault(key, List.of()), markersByKey.getOrDefault(key, List.of()),
                     Optional.empty()));
         }
-        return merged;
+        return List.copyOf(merged);
     }
 
     private static List<SourceVersion> zip(List<SourceVersion> versions, List<SourceVersion> markers,
