@@ -92,10 +92,10 @@ final class ClientActions {
     private static void guard(Deployment on, ModelBucket bucket) throws Exception {
         bucket.configure(on.primary, "policy", "Deny", """
                 {"Version": "2012-10-17", "Statement": [{"Effect": "Deny", "Principal": "*", "Action": "s3:GetObject",
-                 "Resource": "arn:aws:s3:::%s/cold/secret"}]}""".formatted(bucket.name));
-        bucket.tenant.client.change(on.primary, "PUT", bucket.path("cold/secret"), "secret");
-        on.model.deny("reading " + bucket + "/cold/secret",
-                site -> bucket.tenant.client.send(site.s3(), "GET", bucket.path("cold/secret")).status() == 200);
+                 "Resource": "arn:aws:s3:::%s/%s"}]}""".formatted(bucket.name, ModelBucket.DENIED));
+        bucket.tenant.client.change(on.primary, "PUT", bucket.path(ModelBucket.DENIED), "secret");
+        on.model.deny("reading " + bucket + "/" + ModelBucket.DENIED,
+                site -> bucket.tenant.client.send(site.s3(), "GET", bucket.path(ModelBucket.DENIED)).status() == 200);
     }
 
     private static void tagBucket(Deployment on) throws Exception {

@@ -13,11 +13,18 @@ final class LaterWrites {
     /** The values that the target held at the loss, by key. Each has to be in the bucket or set aside. */
     private final Map<String, String> tiered = new HashMap<>();
 
-    /** Call it before the restored bucket is read. */
-    LaterWrites(ModelBucket bucket) {
+    /**
+     * Call it before the restored bucket is read.
+     *
+     * @param backup the time of the backup that the bucket comes from
+     */
+    LaterWrites(ModelBucket bucket, Instant backup) {
         this.bucket = bucket;
-        bucket.keys().stream().filter(key -> bucket.objects.get(key).tiered)
-                .forEach(key -> tiered.put(key, bucket.objects.get(key).value()));
+        // A version after the recovery point keeps its local copy, so a policy run needs no backup that lists its move.
+        if (backup.isAfter(bucket.lastTiered)) {
+            bucket.keys().stream().filter(key -> bucket.objects.get(key).tiered)
+                    .forEach(key -> tiered.put(key, bucket.objects.get(key).value()));
+        }
     }
 
     /** Checks the order of what has just been read from the restored site, then takes or discards the later writes. */

@@ -25,6 +25,8 @@ import java.util.stream.Stream;
 final class ModelBucket {
     /** Policies tier the keys with this prefix. */
     static final String COLD = "cold/";
+    /** The key that a bucket policy denies to all clients. It is no fact of the model, because none can read it. */
+    static final String DENIED = COLD + "secret";
     private static final String CHECKSUM = "x-amz-checksum-sha256";
     private static final String ENCRYPTION = "x-amz-server-side-encryption";
     private static final String LOCK = "x-amz-object-lock-mode";
@@ -46,6 +48,8 @@ final class ModelBucket {
     Instant backedUp = Instant.EPOCH;
     /** The last recovery point that was published for it. */
     Instant protectedUntil = Instant.EPOCH;
+    /** The end of the last policy run that tiered its objects. */
+    Instant lastTiered = Instant.EPOCH;
 
     ModelBucket(Tenant tenant, String name) {
         this.tenant = tenant;

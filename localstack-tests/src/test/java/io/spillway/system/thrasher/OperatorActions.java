@@ -2,6 +2,7 @@ package io.spillway.system.thrasher;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -52,6 +53,7 @@ final class OperatorActions {
     static void tier(Deployment on, ModelBucket bucket) throws Exception {
         on.note("tier " + bucket);
         on.primary.run(bucket.tenant.namespace, "policy run --at +1h --wait --timeout 2m", policyOf(bucket));
+        bucket.lastTiered = Instant.now();
         Successes.requireTiered(on, bucket);
         bucket.keys().stream().filter(key -> key.startsWith(ModelBucket.COLD))
                 .forEach(key -> bucket.objects.get(key).tiered = true);

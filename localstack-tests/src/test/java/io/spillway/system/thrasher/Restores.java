@@ -167,7 +167,9 @@ final class Restores {
         on.note(report.json().toString());
         List<ModelBucket> withoutBackup = on.atPrimary()
                 .filter(bucket -> report.of(bucket).isEmpty() && report.names(bucket.name)).toList();
-        List<LaterWrites> ordered = on.model.buckets.stream().filter(report::hasRecoveryPoint).map(LaterWrites::new)
+        List<LaterWrites> ordered = on.model.buckets.stream().filter(report::hasRecoveryPoint)
+                .map(bucket -> new LaterWrites(bucket,
+                        report.point(report.of(bucket).orElseThrow().path("asOf"), bucket.backedUp)))
                 .toList();
         rollBack(on, report, restored, survivors);
         on.primary = restored;
