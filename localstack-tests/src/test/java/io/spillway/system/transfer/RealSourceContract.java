@@ -10,7 +10,6 @@ import io.spillway.system.services.RealService;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
@@ -22,7 +21,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Imports from a real server: {@code ./mvnw verify -Ps3-services}. */
 @Tag("s3-services")
-@ResourceLock("RealSourceContract.service")
 abstract class RealSourceContract extends S3ImportContract {
     static RealService service;
 
