@@ -14,10 +14,12 @@ import io.spillway.system.appliance.Poll;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** An appliance with a mounted bucket, shared by the tests of a class. */
+@ResourceLock("MountScenario.folder") // The subclasses share the static fields.
 abstract class MountScenario {
     static final String BUCKET = "share";
     static final int MIB = 1 << 20;
