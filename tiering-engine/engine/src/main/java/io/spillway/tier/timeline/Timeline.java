@@ -203,8 +203,14 @@ public final class Timeline {
                 host.clock().instant().truncatedTo(ChronoUnit.MILLIS),
                 UUID.nameUUIDFromBytes(entropy.getBytes(StandardCharsets.UTF_8)).toString().replace("-", ""));
         host.stateStore().save(headRow, next.name());
+        timelines.noteWritten(next, headRow);
         Contents contents = publish(next);
-        if (next.sequence() % HEADS_PER_CLEANUP == 0) {
+        if (heads(contents).anyMatch(other -> other.sequence() >= next.sequence() && !other.equals(next))
+                && timelines.isOwn(next, headRow)) {
+            // Another name of this target has advanced it as far, so this head has outdated no snapshot. A deposed
+            // leader, whose head the directory has replaced, leaves the next step to its successor.
+            appendHead();
+        } else if (next.sequence() % HEADS_PER_CLEANUP == 0) {
             cleanUp(contents, next);
         }
     }
@@ -215,7 +221,7 @@ public final class Timeline {
         }
         Contents contents = observe();
         Optional<Head> rival = heads(contents).filter(other -> other.sequence() == head.sequence())
-                .filter(other -> !other.equals(head)).findFirst();
+                .filter(other -> !other.equals(head) && !timelines.isOwn(other, headRow)).findFirst();
         try {
             detectDivergence(contents, rival);
         } catch (CloudException.Refused e) {
@@ -303,7 +309,8 @@ public final class Timeline {
 
     private Optional<Head> laterHead(Contents contents) {
         long own = lastOwnHead().map(Head::sequence).orElse(0L);
-        return heads(contents).filter(head -> head.sequence() > own).findFirst();
+        return heads(contents).filter(head -> head.sequence() > own && !timelines.isOwn(head, headRow))
+                .findFirst();
     }
 
     private Stream<Head> heads(Contents contents) {

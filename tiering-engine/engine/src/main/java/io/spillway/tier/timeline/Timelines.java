@@ -5,9 +5,11 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -27,7 +29,9 @@ import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowLayout;
+import io.spillway.cluster.api.state.StateKind;
 import io.spillway.line.pace.Ticker;
+import io.spillway.tier.timeline.TimelineFolder.Head;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +43,8 @@ public final class Timelines {
     /** Follows the cluster's ID in the keys of a target. */
     public static final String FOLDER = "/timeline/";
     static final RowCodec<Instant> DIVERGENCE_CODEC = RowLayout.DIVERGENCE.ofTime();
+    /** Many times the heads that one listing returns. */
+    private static final int MAX_REMEMBERED_HEADS = 1024;
     private static final Logger LOG = LoggerFactory.getLogger(Timelines.class);
 
     private final Host host;
@@ -48,6 +54,8 @@ public final class Timelines {
     /** One timeline per target and ownership epoch seen since startup. */
     private final Map<Key, Timeline> timelines = new ConcurrentHashMap<>();
     private final Set<NamespaceName> checkedNamespaces = ConcurrentHashMap.newKeySet();
+    /** The heads that this process wrote last, each with the row of its timeline. */
+    private final SequencedMap<Head, String> written = new LinkedHashMap<>();
 
     private record Key(String target, String fingerprint, long epoch) {}
 
@@ -97,6 +105,26 @@ public final class Timelines {
                 _ -> new Timeline(this, host, target, store));
         timeline.useStore(store);
         return timeline;
+    }
+
+    synchronized void noteWritten(Head head, String row) {
+        written.put(head, row);
+        if (written.size() > MAX_REMEMBERED_HEADS) {
+            written.pollFirstEntry();
+        }
+    }
+
+    /**
+     * Returns whether the directory remembers a head, or this process wrote it for another timeline than that of the
+     * row. Two timelines meet if an upgraded data directory has two targets at one place.
+     */
+    boolean isOwn(Head head, String row) {
+        synchronized (this) {
+            if (!written.getOrDefault(head, row).equals(row)) {
+                return true;
+            }
+        }
+        return host.stateStore().list(StateKind.TIMELINES.prefix()).containsValue(head.name());
     }
 
     /** Returns false if this node has to advance the timeline itself. */

@@ -289,6 +289,32 @@ class TimelineTest {
         assertThat(clone.get().backsUp("cold")).isFalse();
     }
 
+    /** A data directory of format 24 can have two targets at one place. */
+    @Test
+    void twoNamesOfOneTargetDoNotFenceEachOther() {
+        targets.put("twin", targets.get("cold"));
+        for (String name : List.of("cold", "twin", "twin", "twin", "cold", "twin", "cold", "cold", "twin")) {
+            Appliance clone = original.snapshot(true);
+            assertThat(original.backsUp(name)).as(name).isTrue();
+            assertThat(clone.backsUp(name)).as("a clone from before that backup").isFalse();
+        }
+        assertThat(original.snapshot(false).backsUp("cold")).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5})
+    void twoNamesOfOneTargetCanAdvanceTogether(int step) {
+        targets.put("twin", targets.get("cold"));
+        var twinWrote = new AtomicBoolean();
+        original.atStep(step, () -> twinWrote.set(original.backsUp("twin")));
+
+        assertThat(original.backsUp("cold")).isTrue();
+
+        assertThat(twinWrote).isTrue();
+        Appliance restarted = original.snapshot(false);
+        assertThat(List.of("twin", "cold")).allMatch(restarted::backsUp);
+    }
+
     @Test
     void aBackupCostsOneUploadAndOneListingAndOldHeadsAreRemoved() throws Exception {
         assertThat(original.backsUp("cold")).isTrue();
