@@ -122,9 +122,7 @@ final class SourceKeys {
             return listed(all, omission);
         }
         Optional<SourceVersion> current = currentOf(last.key());
-        return current.isPresent()
-                ? reconcile(all, current.get())
-                : listed(all, last.marker() ? omission : Optional.of(Omission.UNKNOWN_HISTORY));
+        return current.isPresent() ? reconcile(all, current.get()) : listed(all, Optional.of(Omission.UNKNOWN_HISTORY));
     }
 
     private List<SourceVersion> relistIfLatestIsMissing(List<SourceVersion> versions) throws TransferException {
@@ -152,7 +150,8 @@ final class SourceKeys {
 
     private static boolean endsWith(List<SourceVersion> versions, SourceVersion current) {
         SourceVersion last = versions.getLast();
-        return !last.marker() && last.size() == current.size() && last.matchesEtag(current.etag());
+        return !last.marker() && last.size() == current.size() && last.matchesEtag(current.etag())
+                && (last.latest() || last.modified().getEpochSecond() == current.modified().getEpochSecond());
     }
 
     private ListedKey listed(List<SourceVersion> versions, Optional<Omission> omission) {
@@ -206,7 +205,7 @@ final class SourceKeys {
             if (!handedOut.contains(hash(last.key()))
                     && (last.latest() ? last.marker() : currentOf(last.key()).isEmpty())) {
                 return Optional.of(
-                        listed(versions, Optional.of(last.marker() ? Omission.DELETED_KEY : Omission.UNKNOWN_HISTORY)));
+                        listed(versions, Optional.of(last.latest() ? Omission.DELETED_KEY : Omission.UNKNOWN_HISTORY)));
             }
         }
         return Optional.empty();

@@ -76,6 +76,20 @@ class SourceKeysTest {
         assertThat(list("", "")).containsExactly("photos/2 [none] incomplete", "photos/1 [v1, d2]");
     }
 
+    @Test
+    void anOldVersionWithTheSameBytesDoesNotPassForTheCurrentOne() throws Exception {
+        currentObjects = entry("Contents", "photos/1", "v1", true).replace("2020", "2021");
+        versionsOfKey = OLD;
+        assertThat(list(OLD, "")).containsExactly("photos/1 [v1, none] incomplete");
+    }
+
+    @Test
+    void aDeletedKeyWhoseLatestMarkerIsNeverListedIsReported() throws Exception {
+        currentObjects = "";
+        versionsOfKey = entry("DeleteMarker", "photos/1", "d2", false) + OLD;
+        assertThat(list(versionsOfKey, "")).containsExactly("photos/1 [v1, d2] incomplete");
+    }
+
     /** Returns each key that is handed out, with the ids of its versions and whether a loss is reported. */
     private List<String> list(String firstPage, String secondPage) throws Exception {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/",
