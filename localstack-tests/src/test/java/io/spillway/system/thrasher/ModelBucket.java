@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 final class ModelBucket {
     /** Policies tier the keys with this prefix. */
     static final String COLD = "cold/";
-    /** The key that a bucket policy denies to all clients. It is no fact of the model, because none can read it. */
+    /** A bucket policy denies all clients this object, so the model does not track its content. */
     static final String DENIED = COLD + "secret";
     private static final String CHECKSUM = "x-amz-checksum-sha256";
     private static final String ENCRYPTION = "x-amz-server-side-encryption";

@@ -109,7 +109,7 @@ final class SourceKeys {
         return second.peek();
     }
 
-    /** Takes a key that only the first listing has shown so far. No old version may pass for the current one. */
+    /** Finds the latest version of a key that the second listing has not shown, or reports it as missing. */
     private ListedKey complete(List<SourceVersion> versions) throws TransferException {
         if (!versioned) {
             return listed(versions, Optional.empty());

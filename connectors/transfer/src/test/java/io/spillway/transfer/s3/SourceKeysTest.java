@@ -43,7 +43,7 @@ class SourceKeysTest {
         assertThat(list(CURRENT + DELETED + OLD, "")).containsExactly("photos/1 [v1, v2]", "photos-old/1 [d3]");
     }
 
-    /** The other object sorts later but is listed first, so the listing of versions reaches the key before it. */
+    /** ListObjectsV2 returns photos/2 first, so the import meets photos/1 only as an old version. */
     @Test
     void aCurrentVersionThatNoListingOfVersionsShowsStaysCurrent() throws Exception {
         currentObjects = entry("Contents", "photos/2", "v4", true) + currentObjects;

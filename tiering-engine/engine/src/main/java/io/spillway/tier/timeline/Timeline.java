@@ -49,6 +49,7 @@ public final class Timeline {
     /** Three health checks, at any of which a running original disputes the target. */
     static final Duration DISPUTE_WINDOW = TargetWatch.CHECK_INTERVAL.multipliedBy(3);
     private static final int HEADS_PER_CLEANUP = 8;
+    private static final int MAX_APPEND_ATTEMPTS = 8;
     private static final Logger LOG = LoggerFactory.getLogger(Timeline.class);
 
     private final Timelines timelines;
@@ -191,6 +192,18 @@ public final class Timeline {
     }
 
     private void appendHead() throws CloudException, ObjectStoreException {
+        for (int attempt = 0; attempt < MAX_APPEND_ATTEMPTS; attempt++) {
+            if (tryToAppendHead()) {
+                return;
+            }
+        }
+        throw new CloudException.Unavailable("the timeline of target " + target
+                + " cannot be updated now, because another target writes to the same place; remove one of them",
+                Duration.ofSeconds(1));
+    }
+
+    /** Returns false if another target at the same place has written a head with the same or a higher number. */
+    private boolean tryToAppendHead() throws CloudException, ObjectStoreException {
         host.barrier().await();
         Optional<Head> last = lastOwnHead();
         if (last.isPresent() && !last.equals(uncontestedHead)) {
@@ -205,14 +218,15 @@ public final class Timeline {
         host.stateStore().save(headRow, next.name());
         timelines.noteWritten(next, headRow);
         Contents contents = publish(next);
+        // Only the newest head outdates snapshots. If a new leader has replaced this one, it need not be retried.
         if (heads(contents).anyMatch(other -> other.sequence() >= next.sequence() && !other.equals(next))
                 && timelines.isOwn(next, headRow)) {
-            // Another name of this target has advanced it as far, so this head has outdated no snapshot. A deposed
-            // leader, whose head the directory has replaced, leaves the next step to its successor.
-            appendHead();
-        } else if (next.sequence() % HEADS_PER_CLEANUP == 0) {
+            return false;
+        }
+        if (next.sequence() % HEADS_PER_CLEANUP == 0) {
             cleanUp(contents, next);
         }
+        return true;
     }
 
     private Contents publish(Head head) throws CloudException, ObjectStoreException {

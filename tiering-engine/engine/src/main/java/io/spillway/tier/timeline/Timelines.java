@@ -43,7 +43,7 @@ public final class Timelines {
     /** Follows the cluster's ID in the keys of a target. */
     public static final String FOLDER = "/timeline/";
     static final RowCodec<Instant> DIVERGENCE_CODEC = RowLayout.DIVERGENCE.ofTime();
-    /** Many times the heads that one listing returns. */
+    /** Bounds the cache of written heads. A listing of a timeline returns only its newest hundred or so. */
     private static final int MAX_REMEMBERED_HEADS = 1024;
     private static final Logger LOG = LoggerFactory.getLogger(Timelines.class);
 

@@ -316,6 +316,24 @@ class TimelineTest {
     }
 
     @Test
+    void anAdvanceThatAnotherNameKeepsOvertakingFailsWithoutAFence() {
+        targets.put("twin", targets.get("cold"));
+        var twinIsWriting = new AtomicBoolean();
+        var twinBackups = new AtomicInteger();
+        original.hook = () -> {
+            if (twinBackups.get() < 100 && !twinIsWriting.getAndSet(true)) {
+                twinBackups.incrementAndGet();
+                assertThat(original.backsUp("twin")).isTrue();
+                twinIsWriting.set(false);
+            }
+        };
+        assertThat(original.backsUp("cold")).isFalse();
+
+        original.hook = () -> {};
+        assertThat(original.backsUp("cold")).isTrue();
+    }
+
+    @Test
     void aBackupCostsOneUploadAndOneListingAndOldHeadsAreRemoved() throws Exception {
         assertThat(original.backsUp("cold")).isTrue();
         var hooks = new AtomicInteger();
