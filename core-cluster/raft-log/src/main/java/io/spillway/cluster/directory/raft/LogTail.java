@@ -173,10 +173,12 @@ final class LogTail {
         if (tail.remaining() > maxEntryBytes) {
             return false;
         }
-        int length = Math.max(tail.remaining(), declaredLength(tail));
+        // Zeros in a later entry do not explain the damage of the first, which may have been acknowledged.
+        int declared = declaredLength(tail);
+        int length = declared > 0 ? declared : tail.remaining();
         int at = 0;
         while (at < length) {
-            int next = (int) Math.min(length, at + SECTOR_BYTES - (readableEnd + at) % SECTOR_BYTES);
+            int next = (int) (at + SECTOR_BYTES - (readableEnd + at) % SECTOR_BYTES);
             boolean zero = true;
             for (int i = at; i < Math.min(next, tail.remaining()) && zero; i++) {
                 zero = tail.get(i) == 0;

@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.state.LogPosition;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -263,21 +264,46 @@ class ReplicatedLogTest {
     @Test
     void anEntryTornByAPowerCutIsDropped() throws Exception {
         writeThree();
+        appendTornEntry();
+        Recorder recorder = new Recorder();
+        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, recorder, new Membership.Alone(), () -> {})) {
+            assertThat(recorder.applied).containsExactly("one", "two", "three");
+            log.propose(bytes("four"), PATIENCE);
+        }
+    }
+
+    private void appendTornEntry() throws IOException {
         Path segment = openSegment();
-        long end = endOfData(segment);
         try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {
             // It says that it has 1,500 bytes; of its first and last sectors something came to the disk.
             byte[] torn = new byte[1500];
             torn[0] = (byte) 0xd8;
             torn[1] = 0x0b;
             torn[1499] = 7;
-            channel.write(ByteBuffer.wrap(torn), end);
+            channel.write(ByteBuffer.wrap(torn), endOfData(segment));
         }
-        Recorder recorder = new Recorder();
-        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, recorder, new Membership.Alone(), () -> {})) {
-            assertThat(recorder.applied).containsExactly("one", "two", "three");
-            log.propose(bytes("four"), PATIENCE);
+    }
+
+    @Test
+    void aDamagedEntryIsNotDroppedWithTheTornOneAfterIt() throws Exception {
+        writeThree();
+        flipLastByte();
+        appendTornEntry();
+        assertThatThrownBy(
+                () -> ReplicatedLog.open(directory, SETTINGS, new Recorder(), new Membership.Alone(), () -> {}).close())
+                .isInstanceOf(IOException.class).hasMessageContainingAll("damaged", "entries 3 to 3");
+    }
+
+    @Test
+    void zerosInPartOfASectorAreNotTakenForATornEntry() throws Exception {
+        writeThree();
+        Path segment = openSegment();
+        try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+            channel.write(ByteBuffer.wrap(new byte[]{0, 0, 0, 0, 0, 7, 7, 7}), endOfData(segment));
         }
+        assertThatThrownBy(
+                () -> ReplicatedLog.open(directory, SETTINGS, new Recorder(), new Membership.Alone(), () -> {}).close())
+                .isInstanceOf(IOException.class).hasMessageContainingAll("damaged", "entries 4 to 4");
     }
 
     @Test
@@ -365,11 +391,13 @@ class ReplicatedLogTest {
         return segments().stream().filter(path -> path.toString().contains("inprogress")).findFirst().orElseThrow();
     }
 
+    /** Follows the entries' lengths, because the last checksum may end with zeros like the unused rest. */
     private static long endOfData(Path segment) throws IOException {
         byte[] bytes = Files.readAllBytes(segment);
-        int end = bytes.length;
-        while (bytes[end - 1] == 0) {
-            end--;
+        int end = "RaftLog1".length();
+        while (end < bytes.length && bytes[end] != 0) {
+            CodedInputStream entry = CodedInputStream.newInstance(bytes, end, bytes.length - end);
+            end += entry.readRawVarint32() + entry.getTotalBytesRead() + Integer.BYTES;
         }
         return end;
     }
