@@ -215,12 +215,16 @@ public final class Timeline {
         Head next = new Head(epoch, last.map(Head::sequence).orElse(0L) + 1,
                 host.clock().instant().truncatedTo(ChronoUnit.MILLIS),
                 UUID.nameUUIDFromBytes(entropy.getBytes(StandardCharsets.UTF_8)).toString().replace("-", ""));
+        if (last.isPresent()) {
+            // Until the next head is written, another target at the same place must recognize this one.
+            host.stateStore().save(headRow + "/previous", last.get().name());
+        }
         host.stateStore().save(headRow, next.name());
         timelines.noteWritten(next, headRow);
         Contents contents = publish(next);
         // Only the newest head outdates snapshots. If a new leader has replaced this one, it need not be retried.
         if (heads(contents).anyMatch(other -> other.sequence() >= next.sequence() && !other.equals(next))
-                && timelines.isOwn(next, headRow)) {
+                && host.stateStore().find(headRow).equals(Optional.of(next.name()))) {
             return false;
         }
         if (next.sequence() % HEADS_PER_CLEANUP == 0) {

@@ -315,6 +315,21 @@ class TimelineTest {
         assertThat(List.of("twin", "cold")).allMatch(restarted::backsUp);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void aCrashInTheAdvanceOfOneNameDoesNotFenceTheOther(int step) {
+        targets.put("twin", targets.get("cold"));
+        assertThat(List.of("cold", "twin", "twin")).allMatch(original::backsUp);
+        original.atStep(step, () -> {
+            throw new CloudException.Refused("advancing", "the node has crashed");
+        });
+        assertThat(original.backsUp("twin")).isFalse();
+
+        Appliance restarted = original.snapshot(false);
+        assertThat(List.of("cold", "twin")).allMatch(restarted::backsUp);
+        assertThat(restarted.snapshot(false).backsUp("cold")).isTrue();
+    }
+
     @Test
     void anAdvanceThatAnotherNameKeepsOvertakingFailsWithoutAFence() {
         targets.put("twin", targets.get("cold"));
