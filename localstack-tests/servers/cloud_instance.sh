@@ -30,6 +30,9 @@ cp "$data" "$folder/changes/user-data"
 cat >"$folder/changes/usr/bin/systemctl" <<'SYSTEMCTL'
 #!/usr/bin/env bash
 set -euo pipefail
+if [[ $1 == is-active ]]; then
+    kill -0 "$(</var/log/unit.pid)"
+fi
 [[ $1 == enable ]] || exit 0
 unit=/etc/systemd/system/${!#}
 value() { sed -n "s/^$1=//p" "$unit"; }
@@ -37,6 +40,7 @@ install -d -m "$(value StateDirectoryMode)" -o "$(value User)" -g "$(value Group
 umask "$(value UMask)"
 read -ra command <<<"$(value ExecStart)"
 setsid setpriv --reuid "$(value User)" --regid "$(value Group)" --clear-groups "${command[@]}" </dev/null >/var/log/unit.log 2>&1 &
+echo $! >/var/log/unit.pid
 SYSTEMCTL
 chmod 755 "$folder/changes/usr/bin/systemctl" "$folder/changes/user-data"
 exec env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin "$(dirname "${BASH_SOURCE[0]}")/throwaway_machine.sh" "$folder" \

@@ -63,10 +63,13 @@ systemctl enable --now spillway.service
 
 if [ -n "${restore:-}" ]; then
     # systemctl returns before the service listens, and also if it then fails to start.
-    if ! curl --silent --noproxy '*' --output /dev/null --retry 120 --retry-delay 2 --retry-connrefused "http://127.0.0.1:$port/"; then
-        say "failed: the service does not start on the restored data; its log is in: journalctl -u spillway"
-        exit 1
-    fi
+    until curl --silent --noproxy '*' --output /dev/null --max-time 10 "http://127.0.0.1:$port/"; do
+        if ! systemctl is-active --quiet spillway.service; then
+            say "failed: the service does not start on the restored data; its log is in: journalctl -u spillway"
+            exit 1
+        fi
+        sleep 2
+    done
     if [ "$code" = 0 ]; then say "restored"; else say "restored in part"; fi
     exit 0
 fi
