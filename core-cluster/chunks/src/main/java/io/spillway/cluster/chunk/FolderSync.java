@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
+import io.spillway.cluster.api.file.FileErrors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +45,7 @@ final class FolderSync {
                 run();
             }
             if (failure != null) {
-                throw new IOException("sync of folder " + folder + " failed", failure);
+                throw new IOException("sync of folder " + folder + " failed: " + FileErrors.reason(failure), failure);
             }
         } finally {
             lock.unlock();

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicReference;
 
+import io.spillway.cluster.api.file.FileErrors;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.chunk.ChunkVolume.VolumeStatus;
 import org.slf4j.Logger;
@@ -46,7 +47,7 @@ final class VolumeGate {
 
     /** Fences the volume after a failed sync or direct write, which must never be retried. */
     ChunkException fence(String step, IOException cause) {
-        stopWrites(new VolumeStatus.State.Fenced(step + ": " + cause));
+        stopWrites(new VolumeStatus.State.Fenced(step + ": " + FileErrors.describe(cause)));
         return new ChunkException.VolumeFailed(volume, step, cause);
     }
 

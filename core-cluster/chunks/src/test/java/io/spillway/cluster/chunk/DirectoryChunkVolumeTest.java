@@ -140,7 +140,7 @@ class DirectoryChunkVolumeTest implements FileVolumeContract {
 
         assertThat(volume.status().state()).isInstanceOf(VolumeStatus.State.Fenced.class);
         assertThatThrownBy(() -> TestChunks.store(volume, id, BYTES)).isInstanceOf(ChunkException.VolumeFailed.class)
-                .hasMessageContaining("fenced");
+                .hasMessageContainingAll("fenced", "Input/output error").hasMessageNotContaining("Exception");
         assertThatThrownBy(() -> volume.delete(List.of(before))).isInstanceOf(ChunkException.VolumeFailed.class);
         assertThat(disk.takeSteps()).isEmpty();
         assertThat(TestChunks.read(volume, before, TestChunks.digest(BYTES), 0, BYTES.length,
