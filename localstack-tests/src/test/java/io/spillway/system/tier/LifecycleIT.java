@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.python.PythonTool;
@@ -27,7 +28,7 @@ class LifecycleIT extends TierScenario {
 
     @Override
     List<String> inTarget() throws Exception {
-        try (Stream<Path> files = Files.walk(folder.resolve("target"))) {
+        try (Stream<Path> files = LiveFolder.walk(folder.resolve("target"))) {
             return files.map(Path::toString).filter(name -> name.endsWith(".object"))
                     .map(name -> name.substring(0, name.length() - ".object".length())).toList();
         }
@@ -45,7 +46,11 @@ class LifecycleIT extends TierScenario {
 
         assertThat(boto3()).containsExactly("without rules NoSuchLifecycleConfiguration",
                 "as it was put True all_storage_classes_128K", "without a target InvalidArgument");
-        assertThat(spillway("object", "explain", BUCKET + "/old/a").out()).contains("s3-lifecycle:" + BUCKET, "expire");
+        // The command finds no object if the scheduled run expires it between the command's two requests.
+        Poll.awaitThat("the expiry is explained", Duration.ofMinutes(1), () -> quietly(() -> {
+            String text = spillway("object", "explain", BUCKET + "/old/a").out();
+            return Stream.of("s3-lifecycle:" + BUCKET, "expire").filter(text::contains).count();
+        }) == 2);
         CommandProcess run = spillway("policy", "run", "s3-lifecycle", "--wait");
         done(run);
 

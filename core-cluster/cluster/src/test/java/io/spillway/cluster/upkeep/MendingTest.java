@@ -267,7 +267,7 @@ class MendingTest {
         for (int i = 0; i < 10; i++) {
             put("key" + i, NodeOnDisk.SINGLE);
         }
-        ChunkVolume leaving = node.conscience().localVolumes().getFirst();
+        ChunkVolume leaving = node.conscience().volumeOf(copies().getFirst().replicas().getFirst());
         node.repair().runIfDue();
         assertThat(node.repair().isEmpty(leaving.node())).isFalse();
         assertThat(volumes()).contains(leaving.id().toString());

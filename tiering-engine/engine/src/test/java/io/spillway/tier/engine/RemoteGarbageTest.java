@@ -219,6 +219,8 @@ class RemoteGarbageTest extends EngineScenario {
     /** A lock on the bucket, or a key that may not remove: what is let go is safe all the same. */
     @Test
     void oldBackupsThatMayNotBeRemovedKeepNobodyWaiting() throws Exception {
+        // The last backup of each ten minutes stays, so all three backups must fall into one period.
+        node.clock().advance(Duration.ofMinutes(11).minusMillis(node.clock().millis() % (10 * 60_000)));
         tier();
         assertThat(node.settle(monthAhead())).isTrue();
         faults.onDelete((_, refs) -> refs.stream().<Removal>map(

@@ -1,0 +1,26 @@
+package io.spillway.cluster.api;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/** Lists folders in which a running appliance renames and deletes files. */
+public final class LiveFolder {
+    private LiveFolder() {}
+
+    /** Works like {@link Files#walk}, but starts again if a file vanishes during the walk. */
+    public static Stream<Path> walk(Path folder) throws IOException {
+        while (true) {
+            try (Stream<Path> paths = Files.walk(folder)) {
+                return paths.toList().stream();
+            } catch (UncheckedIOException e) {
+                if (!(e.getCause() instanceof NoSuchFileException)) {
+                    throw e;
+                }
+            }
+        }
+    }
+}
