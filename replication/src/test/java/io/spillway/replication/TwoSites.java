@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ContainerName;
@@ -146,7 +147,7 @@ abstract class TwoSites {
     }
 
     Path chunkOf(SiteOnDisk site) throws IOException {
-        try (Stream<Path> files = Files.walk(site.folder().resolve("volume"))) {
+        try (Stream<Path> files = LiveFolder.walk(site.folder().resolve("volume"))) {
             return files.filter(file -> Files.isRegularFile(file) && file.toFile().length() >= 100_000).findFirst()
                     .orElseThrow(() -> new IOException("no chunk at " + site.endpoint()));
         }

@@ -24,6 +24,7 @@ import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.S3Calls;
 import io.spillway.admin.call.TransferCalls;
 import io.spillway.admin.free.FreeJobAnswer;
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.dashboard.Words;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -309,7 +310,7 @@ class DashboardFiguresTest {
 
     private void loseThePacks() throws Exception {
         awaitText("/targets", "cold In service");
-        try (Stream<Path> files = Files.walk(folder.resolve("cold"))) {
+        try (Stream<Path> files = LiveFolder.walk(folder.resolve("cold"))) {
             List<Path> packs = files.filter(file -> file.toString().contains(".pack") && Files.isRegularFile(file))
                     .toList();
             assertThat(packs).isNotEmpty();
@@ -376,7 +377,7 @@ class DashboardFiguresTest {
     }
 
     private void record(Path share, boolean tiered) throws IOException {
-        try (Stream<Path> files = Files.walk(share)) {
+        try (Stream<Path> files = LiveFolder.walk(share)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 objects.putIfAbsent(share.getParent().relativize(file).toString(),
                         new Stored(Files.size(file), tiered));

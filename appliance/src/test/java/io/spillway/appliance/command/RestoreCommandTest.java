@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import io.spillway.admin.AdminClient;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cli.common.ExitCode;
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -136,7 +137,7 @@ class RestoreCommandTest {
     /** Every file of the target, with the time of its last change. */
     private Map<Path, Long> files() throws IOException {
         Map<Path, Long> files = new TreeMap<>();
-        try (Stream<Path> walk = Files.walk(folder.resolve("target"))) {
+        try (Stream<Path> walk = LiveFolder.walk(folder.resolve("target"))) {
             for (Path file : walk.toList()) {
                 files.put(file, Files.getLastModifiedTime(file).toMillis());
             }

@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 import io.spillway.appliance.wiring.TierOnDisk;
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.AccountName;
@@ -198,7 +199,7 @@ class BucketLifecyclesTest {
         node.setLifecycle("other", MOVES);
         node.close();
         int damaged = 0;
-        try (Stream<Path> files = Files.walk(folder.resolve("data/directory"))) {
+        try (Stream<Path> files = LiveFolder.walk(folder.resolve("data/directory"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 String text = Files.readString(file, StandardCharsets.ISO_8859_1);
                 if (text.startsWith("SQLite") && text.contains("<ID>damaged")) {

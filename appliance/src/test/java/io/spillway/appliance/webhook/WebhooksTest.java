@@ -32,6 +32,7 @@ import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpServer;
 import io.spillway.appliance.wiring.TierOnDisk;
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.event.MissedEvent;
@@ -300,7 +301,7 @@ class WebhooksTest {
     @Test
     void aWebhookThatABucketNamesStaysAndItsTokenAndAddressStandInNoFile() throws Exception {
         tell("s3:ObjectCreated:*");
-        try (Stream<Path> files = Files.walk(folder)) {
+        try (Stream<Path> files = LiveFolder.walk(folder)) {
             assertThat(files.filter(Files::isRegularFile)).isNotEmpty()
                     .allSatisfy(file -> assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
                             .doesNotContain("s3cret", "/events"));

@@ -9,6 +9,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Bucket;
@@ -92,7 +93,7 @@ class JobsIT {
             cli.done("job wait", newest("backup"));
 
             // Without its pack, nothing that reads the object can finish.
-            try (Stream<Path> all = Files.walk(folder.resolve("cold"))) {
+            try (Stream<Path> all = LiveFolder.walk(folder.resolve("cold"))) {
                 Files.delete(all.filter(file -> file.toFile().length() >= film.length).findFirst().orElseThrow());
             }
             cli.done("target evacuate cold --to other --yes");

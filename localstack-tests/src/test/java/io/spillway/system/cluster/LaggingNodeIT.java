@@ -2,13 +2,13 @@ package io.spillway.system.cluster;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.appliance.Poll;
 import org.junit.jupiter.api.Order;
@@ -70,7 +70,7 @@ class LaggingNodeIT {
     }
 
     private static boolean hasPurgedLog(Path data) {
-        try (Stream<Path> files = Files.walk(data.resolve("directory/raft"))) {
+        try (Stream<Path> files = LiveFolder.walk(data.resolve("directory/raft"))) {
             return files.mapToLong(file -> file.toFile().length()).sum() < (long) OBJECTS * INLINE_BYTES / 2;
         } catch (IOException | UncheckedIOException _) {
             // A segment was deleted during the walk, so the next poll decides.

@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.FreePorts;
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.cluster.api.view.DirectoryRows;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
@@ -205,7 +206,7 @@ public final class Nodes implements AutoCloseable {
 
     /** The chunk files of a node, also those that are being written. */
     List<Path> chunks(int index) {
-        try (Stream<Path> files = Files.walk(data(index))) {
+        try (Stream<Path> files = LiveFolder.walk(data(index))) {
             return files.filter(file -> file.getFileName().toString().matches("[0-9a-f]{32}")
                     && Files.isRegularFile(file)).toList();
         } catch (UncheckedIOException _) {

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.Bucket;
 import org.junit.jupiter.api.Tag;
@@ -31,7 +32,7 @@ class PrivateFilesIT {
     @Test
     void nobodyElseMayReadAUsedDataDirectoryVolumeOrTarget() throws Exception {
         use("");
-        try (Stream<Path> made = Files.walk(folder.resolve("made"))) {
+        try (Stream<Path> made = LiveFolder.walk(folder.resolve("made"))) {
             List<Path> all = made.toList();
             assertThat(all)
                     .anyMatch(path -> path.toString().contains("/target/") && path.toString().contains("backups"))

@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
 
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
@@ -100,7 +101,7 @@ class EncryptedOperationsIT {
         try (var disks = Files.newDirectoryStream(data, "v[0-9]")) {
             for (Path disk : disks) {
                 if (Files.readString(disk.resolve("spillway-volume")).contains(volume)) {
-                    try (Stream<Path> files = Files.walk(disk)) {
+                    try (Stream<Path> files = LiveFolder.walk(disk)) {
                         files.filter(file -> file.getFileName().toString().matches("[0-9a-f]{32}"))
                                 .forEach(chunks::add);
                     }

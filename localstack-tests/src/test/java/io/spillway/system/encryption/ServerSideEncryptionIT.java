@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -126,7 +127,7 @@ class ServerSideEncryptionIT {
         CompletedPart part = null;
         for (int attempt = 0; attempt < 2; attempt++) {
             part = site.part("twice", upload, 1, Site.text(300_000), PLAIN);
-            try (Stream<Path> files = Files.walk(folder.resolve("data/volume"))) {
+            try (Stream<Path> files = LiveFolder.walk(folder.resolve("data/volume"))) {
                 for (Path chunk : files.filter(file -> file.toFile().length() / 100_000 == 3).toList()) {
                     ciphertexts.add(HexFormat.of().formatHex(Files.readAllBytes(chunk), 100_000, 100_032));
                 }

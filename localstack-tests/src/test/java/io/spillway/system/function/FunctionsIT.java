@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Bucket;
@@ -55,7 +56,7 @@ class FunctionsIT {
         }
         assertThat(cli.json("function versions f")).hasSize(10);
         assertThat(cli.refused("function rollback f --to 1")).contains("no earlier version 1");
-        try (Stream<Path> files = Files.walk(folder.resolve("data"))) {
+        try (Stream<Path> files = LiveFolder.walk(folder.resolve("data"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 assertThat(Files.readString(file, StandardCharsets.ISO_8859_1).contains("top-secret")).as("%s", file)
                         .isFalse();

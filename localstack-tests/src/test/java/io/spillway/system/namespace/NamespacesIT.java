@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpServer;
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.Poll;
@@ -157,7 +158,7 @@ class NamespacesIT {
         for (int i = 0; i < 10; i++) {
             assertThat(lab.put(node, "large" + i, "x".repeat(300_000))).isEqualTo(200);
         }
-        try (Stream<Path> files = Files.walk(folder.resolve("data/disk")); S3Client s3 = lab.s3(node)) {
+        try (Stream<Path> files = LiveFolder.walk(folder.resolve("data/disk")); S3Client s3 = lab.s3(node)) {
             assertThat(files.filter(file -> file.toFile().length() >= 300_000)).isEmpty();
             assertThatThrownBy(() -> s3.putObject(put -> put.bucket(BUCKET).key("x")
                     .overrideConfiguration(request -> request.putHeader("x-spillway-storage-policy", "single")),
@@ -283,7 +284,7 @@ class NamespacesIT {
         for (Tenant tenant : List.of(main, lab)) {
             tenant.cli().done("backup create --to cold");
         }
-        try (Stream<Path> files = Files.walk(folder.resolve(lab.region()))) {
+        try (Stream<Path> files = LiveFolder.walk(folder.resolve(lab.region()))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 assertThat(Files.readString(file, StandardCharsets.ISO_8859_1).contains("only-main")).as("%s", file)
                         .isFalse();

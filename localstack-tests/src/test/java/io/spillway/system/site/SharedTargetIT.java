@@ -3,7 +3,6 @@ package io.spillway.system.site;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,6 +17,7 @@ import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spillway.cluster.api.FreePorts;
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
@@ -227,17 +227,10 @@ class SharedTargetIT {
     }
 
     private static long count(Path folder, String name) {
-        while (true) {
-            try (Stream<Path> files = Files.walk(folder)) {
-                return files.filter(file -> String.valueOf(file.getFileName()).matches(name)).count();
-            } catch (UncheckedIOException e) {
-                if (!(e.getCause() instanceof NoSuchFileException)) {
-                    throw e;
-                }
-                // One was removed just now, so they are counted again.
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+        try (Stream<Path> files = LiveFolder.walk(folder)) {
+            return files.filter(file -> String.valueOf(file.getFileName()).matches(name)).count();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

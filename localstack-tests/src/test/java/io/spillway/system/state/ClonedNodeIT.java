@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.Bucket;
@@ -93,7 +94,7 @@ class ClonedNodeIT {
     }
 
     private List<Path> stored(String part) throws IOException {
-        try (Stream<Path> files = Files.walk(folder.resolve("cold"))) {
+        try (Stream<Path> files = LiveFolder.walk(folder.resolve("cold"))) {
             return files.filter(Files::isRegularFile).filter(file -> file.toString().contains(part)).sorted().toList();
         }
     }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
@@ -197,7 +198,7 @@ class SiteSettingsIT extends SiteScenario {
         b.cli.done("target add own --type directory --path", folder.resolve("own"));
         b.cli.done("backup create --to own");
         List<Path> wrapped;
-        try (Stream<Path> files = Files.walk(folder.resolve("own"))) {
+        try (Stream<Path> files = LiveFolder.walk(folder.resolve("own"))) {
             wrapped = files.filter(file -> Files.isRegularFile(file) && file.toString().contains("/keys/")).toList();
         }
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.api.state.StateLocation;
 
@@ -44,7 +45,7 @@ public final class StateCensus {
         assertThat(column(directory, names)).isNotEmpty().isSubsetOf(tables);
         assertThat(column(directory, "SELECT name FROM setting")).as("undeclared rows")
                 .allMatch(row -> StateKind.ofRow(row).isPresent());
-        try (Stream<Path> found = Files.walk(data.resolve("directory/containers"))) {
+        try (Stream<Path> found = LiveFolder.walk(data.resolve("directory/containers"))) {
             assertThat(column(found.filter(file -> file.toString().endsWith(".db")).findFirst().orElseThrow(), names))
                     .isNotEmpty().isSubsetOf(bucketTables);
         }

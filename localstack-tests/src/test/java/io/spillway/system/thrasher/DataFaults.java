@@ -2,7 +2,6 @@ package io.spillway.system.thrasher;
 
 import java.io.IOException;
 import java.io.StringReader;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -24,6 +23,7 @@ import io.spillway.cli.tiering.TargetOptions;
 import io.spillway.cloud.api.CloudRemover;
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.Listing;
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.tiering.targets.RestoreSource;
@@ -63,14 +63,10 @@ final class DataFaults {
     private static List<Path> files(List<Path> folders, String pattern) throws Exception {
         List<Path> found = new ArrayList<>();
         for (Path folder : folders) {
-            found.addAll(Unavailable.retry(() -> {
-                try (Stream<Path> files = Files.walk(folder)) {
-                    return files.filter(file -> file.toString().matches(pattern) && Files.isRegularFile(file)).sorted()
-                            .toList();
-                } catch (UncheckedIOException e) {
-                    throw new Unavailable("a file went away during the listing: " + e);
-                }
-            }));
+            try (Stream<Path> files = LiveFolder.walk(folder)) {
+                files.filter(file -> file.toString().matches(pattern) && Files.isRegularFile(file)).sorted()
+                        .forEach(found::add);
+            }
         }
         return found;
     }

@@ -1,7 +1,6 @@
 package io.spillway.system.thrasher;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -23,6 +22,7 @@ import java.util.stream.Stream;
 import com.backblaze.b2.client.structures.B2FileVersion;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.system.appliance.PackagedAppliance;
 import io.spillway.system.azure.Azurite;
 import io.spillway.system.b2.B2Fault;
@@ -145,10 +145,8 @@ final class Deployment {
     private Target folderTarget(String namespace, String name) {
         Path path = folder.resolve("target-" + namespace + "-" + name);
         return new Target(namespace, name, List.of("--type", "directory", "--path", path), () -> {
-            try (Stream<Path> files = Files.walk(path)) {
+            try (Stream<Path> files = LiveFolder.walk(path)) {
                 return files.filter(Files::isRegularFile).map(file -> path.relativize(file).toString()).toList();
-            } catch (UncheckedIOException e) {
-                throw new Unavailable("a file went away during the listing: " + e);
             }
         });
     }

@@ -1,6 +1,5 @@
 package io.spillway.system.tier;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.system.appliance.Poll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,7 +30,7 @@ class ClientWritesIT extends TierScenario {
 
     @Override
     List<String> inTarget() throws Exception {
-        try (Stream<Path> files = Files.walk(folder.resolve("target"))) {
+        try (Stream<Path> files = LiveFolder.walk(folder.resolve("target"))) {
             return files.map(Path::toString).toList();
         }
     }

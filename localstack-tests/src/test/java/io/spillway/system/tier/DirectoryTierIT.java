@@ -1,14 +1,13 @@
 package io.spillway.system.tier;
 
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.s3.model.S3Exception;
@@ -38,17 +37,10 @@ class DirectoryTierIT extends TierContract {
 
     @Override
     List<String> inTarget() throws Exception {
-        while (true) {
-            try (Stream<Path> files = Files.walk(target())) {
-                return files.filter(Files::isRegularFile).map(file -> target().relativize(file).toString())
-                        .filter(file -> file.endsWith(SUFFIX))
-                        .map(file -> file.substring(0, file.length() - SUFFIX.length())).sorted().toList();
-            } catch (UncheckedIOException e) {
-                // An object may go while its folder is read: then it is looked at again.
-                if (!(e.getCause() instanceof NoSuchFileException)) {
-                    throw e;
-                }
-            }
+        try (Stream<Path> files = LiveFolder.walk(target())) {
+            return files.filter(Files::isRegularFile).map(file -> target().relativize(file).toString())
+                    .filter(file -> file.endsWith(SUFFIX))
+                    .map(file -> file.substring(0, file.length() - SUFFIX.length())).sorted().toList();
         }
     }
 
@@ -56,7 +48,7 @@ class DirectoryTierIT extends TierContract {
     @Override
     Map<String, byte[]> standing() throws Exception {
         Map<String, byte[]> standing = new HashMap<>();
-        try (Stream<Path> files = Files.walk(target())) {
+        try (Stream<Path> files = LiveFolder.walk(target())) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 standing.put(target().relativize(file).toString(), Files.readAllBytes(file));
             }

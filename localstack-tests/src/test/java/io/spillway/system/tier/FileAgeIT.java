@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.system.appliance.Poll;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -24,7 +25,7 @@ class FileAgeIT extends TierScenario {
 
     @Override
     List<String> inTarget() throws Exception {
-        try (Stream<Path> files = Files.walk(folder.resolve("target"))) {
+        try (Stream<Path> files = LiveFolder.walk(folder.resolve("target"))) {
             return files.map(Path::toString).toList();
         }
     }

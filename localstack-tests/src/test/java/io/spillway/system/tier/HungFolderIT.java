@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.mount.MountProcess;
@@ -29,7 +30,7 @@ class HungFolderIT extends TierScenario {
 
     @Override
     List<String> inTarget() throws IOException {
-        try (Stream<Path> files = Files.walk(folder.resolve("nas"))) {
+        try (Stream<Path> files = LiveFolder.walk(folder.resolve("nas"))) {
             return files.map(Path::toString).toList();
         }
     }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.system.mount.MountProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ class MountedTierIT extends TierScenario {
 
     @Override
     List<String> inTarget() throws IOException {
-        try (Stream<Path> files = Files.walk(folder.resolve("target"))) {
+        try (Stream<Path> files = LiveFolder.walk(folder.resolve("target"))) {
             return files.map(Path::toString).toList();
         }
     }

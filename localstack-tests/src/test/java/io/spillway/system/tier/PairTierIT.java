@@ -9,6 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.Tag;
@@ -47,7 +48,7 @@ class PairTierIT extends TierScenario {
     }
 
     private List<Path> packsIn(String target) throws Exception {
-        try (Stream<Path> files = Files.walk(place(target))) {
+        try (Stream<Path> files = LiveFolder.walk(place(target))) {
             return files.filter(file -> file.toString().endsWith(PACK)).map(place(target)::relativize).sorted()
                     .toList();
         }

@@ -1,10 +1,8 @@
 package io.spillway.system.tier;
 
-import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.net.URI;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
@@ -21,6 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.EmbeddedAppliance;
@@ -251,15 +250,8 @@ abstract class TierScenario {
     }
 
     long localChunks() throws Exception {
-        while (true) {
-            try (Stream<Path> files = Files.walk(data.resolve("volume"))) {
-                return files.filter(file -> file.getFileName().toString().matches("[0-9a-f]{32}")).count();
-            } catch (UncheckedIOException e) {
-                if (!(e.getCause() instanceof NoSuchFileException)) {
-                    throw e;
-                }
-                // One was deleted just now, so they are counted again.
-            }
+        try (Stream<Path> files = LiveFolder.walk(data.resolve("volume"))) {
+            return files.filter(file -> file.getFileName().toString().matches("[0-9a-f]{32}")).count();
         }
     }
 

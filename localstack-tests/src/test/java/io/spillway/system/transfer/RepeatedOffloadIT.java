@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spillway.cluster.api.LiveFolder;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
@@ -207,7 +208,7 @@ class RepeatedOffloadIT {
     }
 
     private static Set<Path> listPacks() throws IOException {
-        try (Stream<Path> files = Files.walk(home.resolve("cold"))) {
+        try (Stream<Path> files = LiveFolder.walk(home.resolve("cold"))) {
             return files.filter(file -> file.toString().endsWith(".pack.object")).collect(Collectors.toSet());
         }
     }
@@ -347,7 +348,7 @@ class RepeatedOffloadIT {
     }
 
     private static Set<Path> listBackups() throws IOException {
-        try (Stream<Path> files = Files.walk(home.resolve("cold"))) {
+        try (Stream<Path> files = LiveFolder.walk(home.resolve("cold"))) {
             return files.filter(file -> file.toString().matches(".*/backups/.*\\.sqlite\\.object"))
                     .collect(Collectors.toSet());
         }
