@@ -246,6 +246,18 @@ class RestoreAfterFailoverTest extends SharedTargetScenario {
     }
 
     @Test
+    void aRotationAsksToKeepTheOnlyKeyThatOpensAFormerOwnersBuckets() throws Exception {
+        tier(primary.as(new AccountName("lab")), "notes", "k", "cold");
+        failOver();
+        var rotation = secondary.routes().encryption();
+
+        var confirmed = rotation.confirm(rotation.rotateRecoveryKey().result().publicHalf()).orElseThrow();
+
+        assertThat(confirmed.problems()).singleElement().asString().contains("keep that key",
+                "former owner " + first.cluster());
+    }
+
+    @Test
     void aShredThatFindsNoKeyNamesAFormerOwnerThatMayHaveOne() throws Exception {
         AccountName lab = new AccountName("lab");
         tier(primary.as(lab), "notes", "k", "cold");

@@ -9,9 +9,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spillway.system.appliance.PackagedAppliance;
+import io.spillway.system.command.CommandProcess;
 import io.spillway.system.thrasher.Plan.Feature;
 
 /** Planned work within a site. None of it may lose anything. */
@@ -143,9 +145,19 @@ final class OperatorActions {
     static void rotateRecoveryKey(Deployment on) throws Exception {
         Files.writeString(on.recoveryKey,
                 on.primary.json(Site.DEFAULT, "key recovery rotate --yes").get("recoveryKey").asText());
-        on.primary.run(Site.DEFAULT, "key recovery check --recovery-key", on.recoveryKey);
+        Unavailable.await("the confirmation of the new recovery key",
+                () -> on.primary.attempt(Site.DEFAULT, "key recovery check --recovery-key", on.recoveryKey),
+                check -> check.code() == 0 || (!on.formerRecoveryKeys.isEmpty() && onlyAsksToKeepFormerKey(check)));
         // The operator keeps the old key until the recovery point has passed the rotation.
         on.synchronise();
+    }
+
+    /** After a takeover, only the former key opens the buckets that the lost site did not replicate. */
+    private static boolean onlyAsksToKeepFormerKey(CommandProcess check) {
+        List<String> reasons = Stream.of(check.out().replaceAll("\\s+", " ").split("former recovery key: ")).skip(1)
+                .toList();
+        return check.code() == 4 && !reasons.isEmpty()
+                && reasons.stream().allMatch(reason -> reason.startsWith("keep that key"));
     }
 
     /** The target stays, so that later policy runs move the objects back. */
