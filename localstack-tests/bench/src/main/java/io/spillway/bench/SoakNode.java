@@ -63,6 +63,11 @@ record SoakNode(Appliance appliance, Launcher commands, Path folder, SteppedCloc
                 "--yes", data));
     }
 
+    /** Returns the appliance's time. */
+    Instant now() {
+        return clock.current().instant();
+    }
+
     /** The connection is valid until the clock advances by more than a signature's tolerance. */
     S3Connection connect() throws IOException {
         return new S3Connection(appliance.endpoint(),
@@ -118,7 +123,7 @@ record SoakNode(Appliance appliance, Launcher commands, Path folder, SteppedCloc
 
     /** Returns when all that was written before the call is protected. */
     void awaitRecoveryPoint() throws IOException, InterruptedException {
-        Instant written = clock.current().instant();
+        Instant written = now();
         advance(INTERVAL);
         await("a recovery point after " + written, () -> JSON.readTree(appliance.get("/v1/protection/" + BUCKET)),
                 answer -> answer.path("state").asText().equals("current") || answer.hasNonNull("recoveryPoint")
@@ -132,7 +137,7 @@ record SoakNode(Appliance appliance, Launcher commands, Path folder, SteppedCloc
     }
 
     void requireCleanAudit() throws IOException, InterruptedException {
-        Instant asked = clock.current().instant();
+        Instant asked = now();
         post("/v1/target-audits", Map.of("target", "cold"));
         JsonNode audit = await("the audit", () -> JSON.readTree(appliance.get("/v1/target-audits")).required(0),
                 answer -> answer.path("state").asText().equals("done")

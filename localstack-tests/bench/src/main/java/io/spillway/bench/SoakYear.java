@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -176,6 +177,8 @@ final class SoakYear {
                     offset += channel.write(BODY.piece(month * batch + file, offset));
                 }
             }
+            // An import takes an object's age from this time, and reads it past the preloaded library.
+            Files.setLastModifiedTime(path, FileTime.from(node.now()));
         }
     }
 
