@@ -269,13 +269,13 @@ class MendingTest {
         }
         ChunkVolume leaving = node.conscience().volumeOf(copies().getFirst().replicas().getFirst());
         node.repair().runIfDue();
-        assertThat(node.repair().isEmpty(leaving.node())).isFalse();
         assertThat(volumes()).contains(leaving.id().toString());
 
         node.setMark(leaving.id().toString(), Optional.of(new Mark.Draining(false)));
         node.repair().runIfDue();
 
         assertThat(volumes()).hasSize(1).doesNotContain(leaving.id().toString());
+        assertThat(node.repair().isEmpty(leaving.node())).as("the node's other volume has the chunks").isFalse();
         for (int i = 0; i < 10; i++) {
             assertThat(read("key" + i)).isEqualTo(BODY);
         }
