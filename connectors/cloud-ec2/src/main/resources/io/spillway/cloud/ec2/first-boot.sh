@@ -63,8 +63,9 @@ systemctl enable --now spillway.service
 
 if [ -n "${restore:-}" ]; then
     # systemctl returns before the service listens, and also if it then fails to start.
+    deadline=$((SECONDS + 3600))
     until curl --silent --noproxy '*' --output /dev/null --max-time 10 "http://127.0.0.1:$port/"; do
-        if ! systemctl is-active --quiet spillway.service; then
+        if ((SECONDS > deadline)) || ! systemctl is-active --quiet spillway.service; then
             say "failed: the service does not start on the restored data; its log is in: journalctl -u spillway"
             exit 1
         fi
